@@ -13,7 +13,7 @@ use crate::cpu;
 use crate::server::Build;
 
 /// Each part, with the options that restrict it to the goals. The most informative parts come first.
-const ROWS: &[&str] = &[
+const PART_COMMAND_LINES: &[&str] = &[
     "shelf --rounds 3",
     "delivery --size 4096 --connections 64 --rounds 5",
     "screening",
@@ -31,7 +31,7 @@ const ROWS: &[&str] = &[
 ];
 
 /// Parts that have no goal, and so need no floor.
-const WITHOUT_GOAL: [&str; 3] = ["shelf", "comeback", "login"];
+const PARTS_WITHOUT_GOAL: [&str; 3] = ["shelf", "comeback", "login"];
 
 /// Whether a part accepts an option.
 fn accepts_option(part: &str, option: &str) -> bool {
@@ -40,19 +40,19 @@ fn accepts_option(part: &str, option: &str) -> bool {
         .find_subcommand(part)
         .into_iter()
         .flat_map(clap::Command::get_arguments);
-    options.any(|known| known.get_id() == option)
+    options.any(|argument| argument.get_id() == option)
 }
 
 /// Returns the arguments of each part, name first. A comparison with a second build skips the floors and the parts that cannot
 /// compare builds.
-fn parts(second: Option<&Path>) -> impl Iterator<Item = Vec<&OsStr>> {
-    ROWS.iter().filter_map(move |row| {
+fn parts(second_build: Option<&Path>) -> impl Iterator<Item = Vec<&OsStr>> {
+    PART_COMMAND_LINES.iter().filter_map(move |row| {
         let part = row.split(' ').next()?;
         let mut arguments: Vec<&OsStr> = row.split(' ').map(OsStr::new).collect();
-        match second {
+        match second_build {
             Some(dir) if accepts_option(part, "beside") => arguments.extend([OsStr::new("--beside"), dir.as_os_str()]),
             Some(_) => return None,
-            None if accepts_option(part, "floor") && !WITHOUT_GOAL.contains(&part) => {
+            None if accepts_option(part, "floor") && !PARTS_WITHOUT_GOAL.contains(&part) => {
                 arguments.push(OsStr::new("--floor"))
             }
             None => {}
@@ -61,26 +61,26 @@ fn parts(second: Option<&Path>) -> impl Iterator<Item = Vec<&OsStr>> {
     })
 }
 
-pub(crate) fn run(dir: &Path, second: Option<&Build>) -> anyhow::Result<()> {
-    let own = std::env::current_exe().context("find this program")?;
+pub(crate) fn run(dir: &Path, second_build: Option<&Build>) -> anyhow::Result<()> {
+    let current_exe = std::env::current_exe().context("find this program")?;
     let (started, mut failed) = (Instant::now(), Vec::new());
     println!("{} cores, {}\n", cpu::cores(), dir.display());
-    for arguments in parts(second.map(|build| build.dir.as_path())) {
-        let (begun, row) = (Instant::now(), arguments[0].to_string_lossy());
-        let status = Command::new(&own).arg("--dir").arg(dir).args(&arguments).status();
-        let status = status.with_context(|| format!("run {}", own.display()))?;
-        eprintln!("bench {row}: {:.0} s", begun.elapsed().as_secs_f64());
+    for arguments in parts(second_build.map(|build| build.dir.as_path())) {
+        let (part_started, part) = (Instant::now(), arguments[0].to_string_lossy());
+        let status = Command::new(&current_exe)
+            .arg("--dir")
+            .arg(dir)
+            .args(&arguments)
+            .status();
+        let status = status.with_context(|| format!("run {}", current_exe.display()))?;
+        eprintln!("bench {part}: {:.0} s", part_started.elapsed().as_secs_f64());
         // Continue after a failure: the results of the other parts are still useful.
         if !status.success() {
-            failed.push(row);
+            failed.push(part);
         }
     }
     eprintln!("all: {:.0} s", started.elapsed().as_secs_f64());
-    ensure!(
-        failed.is_empty(),
-        "these benchmarks failed: {}",
-        failed.join(", ")
-    );
+    ensure!(failed.is_empty(), "these benchmarks failed: {}", failed.join(", "));
     Ok(())
 }
 

@@ -31,70 +31,81 @@ const APPEND_MODES: [AppendMode; 3] = [AppendMode::Single, AppendMode::Pipelined
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let bench = Bench::start(dir, &options.turns)?;
-    let mut findings = Results {
+    let mut results = Results {
         title: "APPEND by one client, 4 kB",
         headings: vec!["how"],
         cells: cells(),
         unit: "msg",
-        shown: SpeedFormat::Rate,
+        speed_format: SpeedFormat::Rate,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
-    let stock = MessageGenerator::new(MESSAGE_BYTES[0]);
+    let generator = MessageGenerator::new(MESSAGE_BYTES[0]);
     let mut acknowledged = vec![0; bench.servers.len()];
-    bench.all_turns(&mut findings, options.turns.each.turn_duration(), |which, wanted| {
-        let way = APPEND_MODES[which.cell];
-        if way == AppendMode::Multi
+    bench.run_all_turns(&mut results, options.turns.each.turn_duration(), |turn_id, duration| {
+        let mode = APPEND_MODES[turn_id.cell];
+        if mode == AppendMode::Multi
             && !bench
                 .runtime
-                .block_on(supports_multiappend(&bench.servers[which.server]))?
+                .block_on(supports_multiappend(&bench.servers[turn_id.server]))?
         {
             return Ok(None);
         }
-        let turn = bench.turn(which, async |server| append(server, way, &stock, wanted).await)?;
-        acknowledged[which.server] += turn.operations;
+        let turn = bench.turn(turn_id, async |server| append(server, mode, &generator, duration).await)?;
+        acknowledged[turn_id.server] += turn.operations;
         Ok(Some(turn))
     })?;
-    findings.print(&bench.servers)?;
+    results.print(&bench.servers)?;
     bench.ensure_inboxes_hold(&acknowledged)?;
     bench.stop()
 }
 
 fn cells() -> Vec<Cell> {
-    let name = |way| match way {
+    let name = |mode| match mode {
         AppendMode::Single => "one after the other".to_owned(),
         AppendMode::Pipelined => format!("{APPEND_BATCH} sent at once"),
         AppendMode::Multi => format!("MULTIAPPEND, {APPEND_BATCH} a command"),
     };
-    let goal = |way| if way == AppendMode::Pipelined { "" } else { "≥ 1.5" };
-    APPEND_MODES.map(|way| Cell::new([&name(way)], goal(way))).to_vec()
+    let goal = |mode| if mode == AppendMode::Pipelined { "" } else { "≥ 1.5" };
+    APPEND_MODES.map(|mode| Cell::new([&name(mode)], goal(mode))).to_vec()
 }
 
 async fn supports_multiappend(server: &Server) -> anyhow::Result<bool> {
     let mut client = Client::connect(server.imap[0], &ConnectMode::Plain).await?;
     client.log_in(1).await?;
-    let offers = client.offers("MULTIAPPEND").await?;
+    let is_supported = client.offers("MULTIAPPEND").await?;
     client.log_out().await?;
-    Ok(offers)
+    Ok(is_supported)
 }
 
-async fn append(server: &Server, way: AppendMode, stock: &MessageGenerator, wanted: Duration) -> anyhow::Result<Load> {
+async fn append(
+    server: &Server,
+    mode: AppendMode,
+    generator: &MessageGenerator,
+    duration: Duration,
+) -> anyhow::Result<Load> {
     let mut client = Client::connect(server.imap[0], &ConnectMode::Plain).await?;
-    client.log_in(way as usize + 1).await?;
-    let (started, mut waits, mut done) = (Instant::now(), Vec::new(), 0);
-    let batch = if way == AppendMode::Single { 1 } else { APPEND_BATCH };
-    while started.elapsed() < wanted {
-        let begun = Instant::now();
-        let appended = client.append(stock, done..done + batch, way == AppendMode::Multi).await;
+    client.log_in(mode as usize + 1).await?;
+    let (started, mut latencies, mut message_count) = (Instant::now(), Vec::new(), 0);
+    let batch = if mode == AppendMode::Single { 1 } else { APPEND_BATCH };
+    while started.elapsed() < duration {
+        let batch_started = Instant::now();
+        let appended = client
+            .append(
+                generator,
+                message_count..message_count + batch,
+                mode == AppendMode::Multi,
+            )
+            .await;
         appended.context("append")?;
-        waits.push(begun.elapsed().as_secs_f64());
-        done += batch;
+        latencies.push(batch_started.elapsed().as_secs_f64());
+        message_count += batch;
     }
     let took = started.elapsed();
     client.log_out().await?;
     Ok(Load {
         elapsed: took,
-        operations: done,
-        latencies: waits,
+        operations: message_count,
+        latencies,
     })
 }

@@ -18,8 +18,8 @@ use clap::builder::RangedU64ValueParser;
 use tokio::runtime::Runtime;
 
 use crate::limits::{
-    ACCOUNTS, BACKUP_CHANGED_SHARE, BACKUP_FILL_STEP, BACKUP_MESSAGE_BYTES, CONNECTIONS, FILL_WITHIN,
-    GROW_MESSAGES_PER_LOOK, REBUILD_CLIENTS, REBUILD_LOOK_EVERY, REBUILD_WATCH, RESTART_MESSAGES_MAX,
+    ACCOUNTS, BACKUP_FILL_STEP, BACKUP_INCREMENT_DIVISOR, BACKUP_MESSAGE_BYTES, CONNECTIONS, FILL_TIMEOUT,
+    GROW_MESSAGES_PER_POLL, REBUILD_BASELINE_DURATION, REBUILD_CLIENTS, REBUILD_POLL_INTERVAL, RESTART_MESSAGES_MAX,
 };
 use crate::lmtp::{self, Recipients, Workload};
 use crate::message::{self, MessageGenerator};
@@ -42,43 +42,48 @@ pub(crate) struct Options {
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let place = turns::server_temp_dir(dir)?;
-    let [maildir, repository, archive] = ["maildir", "restic", "archive"].map(|name| place.path().join(name));
+    let temp_dir = turns::server_temp_dir(dir)?;
+    let [maildir, repository, archive] = ["maildir", "restic", "archive"].map(|name| temp_dir.path().join(name));
     let restic = |arguments: &[&str]| {
         let mut command = Command::new("restic");
-        command.current_dir(place.path()).env("RESTIC_PASSWORD", "bench");
+        command.current_dir(temp_dir.path()).env("RESTIC_PASSWORD", "bench");
         command.args(["--repo", "restic", "--cache-dir", "restic-cache", "--quiet"]);
         run_checked(command.args(arguments).stdin(Stdio::null())).map(drop)
     };
     restic(&["init"]).context("install it with .ci/packages bench")?;
     fs::create_dir(&archive)?;
-    let to = archive.to_str().context("the archive path is not valid UTF-8")?;
+    let archive_path = archive.to_str().context("the archive path is not valid UTF-8")?;
 
-    let mut server = Kind::ThreeNodes.start(place.path(), options.base_port)?;
+    let mut server = Kind::ThreeNodes.start(temp_dir.path(), options.base_port)?;
     let mut mail = Mail::new(maildir)?;
     let (mut rows, mut sizes) = (Vec::new(), [0, 0]);
     for (round, messages) in [
         ("first", options.messages),
-        ("second", options.messages / BACKUP_CHANGED_SHARE),
+        ("second", options.messages / BACKUP_INCREMENT_DIVISOR),
     ] {
         mail.add(&server, messages)?;
         server.settle()?;
         server.restart(true)?;
         disk::evict_from_page_cache(&mail.maildir)?;
         let (_, before_ms) = mail.measure_under_load(&server, || {
-            sleep(REBUILD_WATCH);
+            sleep(REBUILD_BASELINE_DURATION);
             Ok(())
         })?;
-        let theirs = mail.measure_under_load(&server, || restic(&["backup", "maildir"]))?;
-        let ours = mail.measure_under_load(&server, || server.run_tool(&["backup", "run", "--to", to]).map(drop))?;
-        let runs = [("restic", theirs, &repository), ("Holdfast", ours, &archive)];
+        let restic_run = mail.measure_under_load(&server, || restic(&["backup", "maildir"]))?;
+        let holdfast_run = mail.measure_under_load(&server, || {
+            server.run_tool(&["backup", "run", "--to", archive_path]).map(drop)
+        })?;
+        let runs = [
+            ("restic", restic_run, &repository),
+            ("Holdfast", holdfast_run, &archive),
+        ];
         for ((name, (took, p99_ms), dir), size) in runs.into_iter().zip(&mut sizes) {
-            let before = std::mem::replace(size, octets_below(dir)?);
+            let previous_size = std::mem::replace(size, octets_below(dir)?);
             #[expect(clippy::cast_precision_loss, reason = "a number of octets")]
             let figures = [
                 took.as_secs_f64(),
-                ratio(took.as_secs_f64(), theirs.0.as_secs_f64()),
-                size.saturating_sub(before) as f64 / 1e6,
+                ratio(took.as_secs_f64(), restic_run.0.as_secs_f64()),
+                size.saturating_sub(previous_size) as f64 / 1e6,
                 p99_ms,
                 ratio(p99_ms, before_ms),
             ];
@@ -86,14 +91,14 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
             rows.push(row.into_iter().chain(figures.map(format_number)).collect());
         }
     }
-    let found = mail.runtime.block_on(imap::count_inboxes(&server))?;
+    let stored = mail.runtime.block_on(imap::count_inboxes(&server))?;
     ensure!(
-        found == mail.acknowledged,
-        "{} messages were acknowledged, but the inboxes hold {found}",
+        stored == mail.acknowledged,
+        "{} messages were acknowledged, but the inboxes hold {stored}",
         mail.acknowledged
     );
     let started = Instant::now();
-    server.run_tool(&["backup", "check", to, "--key"])?;
+    server.run_tool(&["backup", "check", archive_path, "--key"])?;
     println!("### Backups of messages of {BACKUP_MESSAGE_BYTES} octets\n");
     let header = [
         "backup",
@@ -116,12 +121,12 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
 /// The same messages in a cluster and in a Maildir.
 struct Mail {
     runtime: Runtime,
-    stock: Arc<MessageGenerator>,
-    numbers: Arc<AtomicU64>,
+    generator: Arc<MessageGenerator>,
+    next_message_number: Arc<AtomicU64>,
     acknowledged: u64,
     maildir: PathBuf,
     /// Messages in the Maildir.
-    written: u64,
+    maildir_messages: u64,
 }
 
 impl Mail {
@@ -131,42 +136,47 @@ impl Mail {
         }
         Ok(Self {
             runtime: turns::runtime()?,
-            stock: Arc::new(MessageGenerator::of(message::Kind::Distinct, BACKUP_MESSAGE_BYTES)),
-            numbers: Arc::default(),
+            generator: Arc::new(MessageGenerator::with_kind(
+                message::Kind::Distinct,
+                BACKUP_MESSAGE_BYTES,
+            )),
+            next_message_number: Arc::default(),
             acknowledged: 0,
             maildir,
-            written: 0,
+            maildir_messages: 0,
         })
     }
 
     fn deliver(&mut self, to: &[SocketAddr], connections: usize, messages_max: u64) -> anyhow::Result<Vec<f64>> {
-        let work = Workload {
+        let workload = Workload {
             connections,
             recipients: Recipients::Accounts(1),
-            stock: self.stock.clone(),
-            duration: FILL_WITHIN,
+            generator: self.generator.clone(),
+            duration: FILL_TIMEOUT,
             messages_max,
         };
-        let load = self.runtime.block_on(lmtp::deliver(to, &work, &self.numbers))?;
+        let load = self
+            .runtime
+            .block_on(lmtp::deliver(to, &workload, &self.next_message_number))?;
         self.acknowledged += load.operations as u64;
         Ok(load.latencies)
     }
 
     /// Delivers `messages` more messages, and fills the Maildir up to the cluster's count.
     fn add(&mut self, server: &Server, messages: u64) -> anyhow::Result<()> {
-        let wanted = self.acknowledged + messages;
-        while self.acknowledged < wanted {
-            let step = BACKUP_FILL_STEP.min(wanted - self.acknowledged);
+        let target_count = self.acknowledged + messages;
+        while self.acknowledged < target_count {
+            let step = BACKUP_FILL_STEP.min(target_count - self.acknowledged);
             self.deliver(&server.lmtp, CONNECTIONS[2], step)?;
             eprintln!("{}: {} messages", server.name, self.acknowledged);
         }
         let mut message = Vec::new();
-        for number in self.written..self.acknowledged {
-            self.stock.write(number, &mut message);
+        for number in self.maildir_messages..self.acknowledged {
+            self.generator.write(number, &mut message);
             let name = format!("user{}/cur/{number}.bench:2,", number % ACCOUNTS as u64);
             fs::write(self.maildir.join(name), &message).context("write the Maildir")?;
         }
-        self.written = self.acknowledged;
+        self.maildir_messages = self.acknowledged;
         nix::unistd::sync();
         Ok(())
     }
@@ -175,24 +185,24 @@ impl Mail {
     fn measure_under_load(
         &mut self,
         server: &Server,
-        work: impl FnOnce() -> anyhow::Result<()>,
+        action: impl FnOnce() -> anyhow::Result<()>,
     ) -> anyhow::Result<(Duration, f64)> {
-        let (ends, addresses) = (AtomicBool::new(false), server.lmtp.clone());
+        let (should_stop, addresses) = (AtomicBool::new(false), server.lmtp.clone());
         thread::scope(|scope| {
             let clients = scope.spawn(|| {
-                let mut waits = Vec::new();
-                while !ends.load(Ordering::Relaxed) {
-                    let look = Instant::now();
-                    waits.extend(self.deliver(&addresses, REBUILD_CLIENTS, GROW_MESSAGES_PER_LOOK)?);
-                    sleep(REBUILD_LOOK_EVERY.saturating_sub(look.elapsed()));
+                let mut latencies = Vec::new();
+                while !should_stop.load(Ordering::Relaxed) {
+                    let batch_started = Instant::now();
+                    latencies.extend(self.deliver(&addresses, REBUILD_CLIENTS, GROW_MESSAGES_PER_POLL)?);
+                    sleep(REBUILD_POLL_INTERVAL.saturating_sub(batch_started.elapsed()));
                 }
-                anyhow::Ok(waits)
+                anyhow::Ok(latencies)
             });
             let started = Instant::now();
-            let took = work().map(|()| started.elapsed());
-            ends.store(true, Ordering::Relaxed);
-            let mut waits = clients.join().map_err(|_| anyhow!("the delivery thread panicked"))??;
-            Ok((took?, p99_ms(&mut waits)))
+            let took = action().map(|()| started.elapsed());
+            should_stop.store(true, Ordering::Relaxed);
+            let mut latencies = clients.join().map_err(|_| anyhow!("the delivery thread panicked"))??;
+            Ok((took?, p99_ms(&mut latencies)))
         })
     }
 }
@@ -203,8 +213,8 @@ fn octets_below(dir: &Path) -> anyhow::Result<u64> {
     for entry in fs::read_dir(dir).with_context(|| format!("list {}", dir.display()))? {
         let entry = entry?;
         octets += match entry.metadata() {
-            Ok(found) if found.is_dir() => octets_below(&entry.path())?,
-            found => found.map_or(0, |found| found.len()),
+            Ok(metadata) if metadata.is_dir() => octets_below(&entry.path())?,
+            metadata => metadata.map_or(0, |metadata| metadata.len()),
         };
     }
     Ok(octets)

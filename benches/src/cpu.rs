@@ -48,15 +48,15 @@ fn trees(roots: &[u32]) -> anyhow::Result<BTreeMap<u32, Process>> {
             processes.insert(pid, process);
         }
     }
-    let (mut found, mut left) = (BTreeMap::new(), roots.to_vec());
-    while let Some(pid) = left.pop() {
+    let (mut descendants, mut pending) = (BTreeMap::new(), roots.to_vec());
+    while let Some(pid) = pending.pop() {
         if let Some(process) = processes.remove(&pid) {
             let children = processes.iter().filter(|(_, child)| child.parent == pid);
-            left.extend(children.map(|(pid, _)| pid));
-            found.insert(pid, process);
+            pending.extend(children.map(|(pid, _)| pid));
+            descendants.insert(pid, process);
         }
     }
-    Ok(found)
+    Ok(descendants)
 }
 
 /// Returns a process's own CPU time with microsecond resolution; 10 ms ticks are too coarse. Returns zero if it has exited.
@@ -103,8 +103,8 @@ fn busy_ticks(stat: &str) -> Option<u64> {
         .split_whitespace()
         .map_while(|field| field.parse().ok())
         .collect();
-    let waiting = fields.get(3)? + fields.get(4)?;
-    Some(fields.iter().take(8).sum::<u64>() - waiting)
+    let idle_ticks = fields.get(3)? + fields.get(4)?;
+    Some(fields.iter().take(8).sum::<u64>() - idle_ticks)
 }
 
 fn of_ticks(ticks: u64) -> Duration {
@@ -141,21 +141,21 @@ mod tests {
 
     #[test]
     fn tree_cpu_time_includes_children() {
-        let own = of_trees(&[std::process::id()]).unwrap();
+        let initial_cpu = of_trees(&[std::process::id()]).unwrap();
         let started = std::time::Instant::now();
         let mut child = std::process::Command::new("sh")
             .args(["-c", "while :; do :; done"])
             .spawn()
             .unwrap();
-        let grew = |time: Duration| time > own + Duration::from_millis(100);
-        let mut with_child = own;
+        let grew = |time: Duration| time > initial_cpu + Duration::from_millis(100);
+        let mut with_child = initial_cpu;
         while !grew(with_child) && started.elapsed() < Duration::from_secs(60) {
             std::thread::sleep(Duration::from_millis(20));
             with_child = of_trees(&[std::process::id()]).unwrap();
         }
         child.kill().unwrap();
         child.wait().unwrap();
-        assert!(grew(with_child), "{own:?} became {with_child:?}");
+        assert!(grew(with_child), "{initial_cpu:?} became {with_child:?}");
         // The user and system time of exited processes are reported in whole ticks.
         let ticks = of_ticks(2);
         assert!(of_trees(&[std::process::id()]).unwrap() + ticks >= with_child);

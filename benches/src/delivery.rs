@@ -24,37 +24,43 @@ pub(crate) struct Options {
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let (cells, works) = cells(options);
+    let (cells, workloads) = cells(options);
     ensure!(!cells.is_empty(), "nothing is left to measure");
     let bench = Bench::start(dir, &options.turns)?;
-    let mut findings = Results {
+    let mut results = Results {
         title: "Delivery over LMTP",
         headings: vec!["size", "connections"],
         cells,
         unit: "msg",
-        shown: SpeedFormat::Rate,
+        speed_format: SpeedFormat::Rate,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
     let (numbers, mut acknowledged) = (Arc::default(), vec![0; bench.servers.len()]);
-    bench.all_turns(&mut findings, options.turns.each.turn_duration(), |which, wanted| {
-        let work = Workload {
-            duration: wanted,
-            ..works[which.cell].clone()
-        };
-        let turn = bench.turn(which, async |server| lmtp::deliver(&server.lmtp, &work, &numbers).await)?;
-        acknowledged[which.server] += turn.operations;
-        Ok(Some(turn))
-    })?;
-    findings.print(&bench.servers)?;
+    bench.run_all_turns(
+        &mut results,
+        options.turns.each.turn_duration(),
+        |turn_id, turn_duration| {
+            let workload = Workload {
+                duration: turn_duration,
+                ..workloads[turn_id.cell].clone()
+            };
+            let turn = bench.turn(turn_id, async |server| {
+                lmtp::deliver(&server.lmtp, &workload, &numbers).await
+            })?;
+            acknowledged[turn_id.server] += turn.operations;
+            Ok(Some(turn))
+        },
+    )?;
+    results.print(&bench.servers)?;
     bench.ensure_inboxes_hold(&acknowledged)?;
     bench.stop()
 }
 
 fn cells(options: &Options) -> (Vec<Cell>, Vec<Workload>) {
-    let (mut cells, mut works) = (Vec::new(), Vec::new());
+    let (mut cells, mut workloads) = (Vec::new(), Vec::new());
     for size in MESSAGE_BYTES {
-        let stock = Arc::new(MessageGenerator::new(size));
+        let generator = Arc::new(MessageGenerator::new(size));
         for connections in CONNECTIONS {
             let is_wanted = options.size.is_none_or(|only| only == size)
                 && options.connections.is_none_or(|only| only == connections);
@@ -68,15 +74,15 @@ fn cells(options: &Options) -> (Vec<Cell>, Vec<Workload>) {
                     keys: keys.to_vec(),
                     goal,
                 });
-                works.push(Workload {
+                workloads.push(Workload {
                     connections,
                     recipients: Recipients::Accounts(1),
-                    stock: stock.clone(),
+                    generator: generator.clone(),
                     duration: options.turns.each.turn_duration(),
                     messages_max: u64::MAX,
                 });
             }
         }
     }
-    (cells, works)
+    (cells, workloads)
 }

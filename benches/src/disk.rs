@@ -9,12 +9,12 @@ use anyhow::{Context, ensure};
 use nix::fcntl::{PosixFadviseAdvice, posix_fadvise};
 use nix::sys::statfs::{TMPFS_MAGIC, statfs};
 
-use crate::limits::{CHECKED_BYTES, PROBE_BYTES, PROBE_FOR};
+use crate::limits::{CACHE_CHECK_BYTES, PROBE_BYTES, PROBE_DURATION};
 use crate::process_io;
 
 fn is_in_memory(dir: &Path) -> anyhow::Result<bool> {
-    let found = statfs(dir).with_context(|| format!("statfs {}", dir.display()))?;
-    Ok(found.filesystem_type() == TMPFS_MAGIC)
+    let stats = statfs(dir).with_context(|| format!("statfs {}", dir.display()))?;
+    Ok(stats.filesystem_type() == TMPFS_MAGIC)
 }
 
 /// Rejects directories on an in-memory file system.
@@ -33,7 +33,7 @@ pub(crate) fn synced_appends_per_second(dir: &Path) -> anyhow::Result<f64> {
     let bytes = [b'x'; PROBE_BYTES];
     let started = Instant::now();
     let mut appends = 0_u32;
-    while started.elapsed() < PROBE_FOR {
+    while started.elapsed() < PROBE_DURATION {
         file.write_all(&bytes)
             .and_then(|()| file.sync_data())
             .context("append to a file")?;
@@ -69,13 +69,13 @@ pub(crate) fn evict_from_page_cache(dir: &Path) -> anyhow::Result<()> {
     // Dirty pages cannot be evicted.
     let top = File::open(dir).with_context(|| format!("open {}", dir.display()))?;
     nix::unistd::syncfs(&top).context("sync a file system")?;
-    let (mut largest, mut left) = (None, vec![dir.to_owned()]);
-    while let Some(dir) = left.pop() {
+    let (mut largest, mut pending_dirs) = (None, vec![dir.to_owned()]);
+    while let Some(dir) = pending_dirs.pop() {
         for entry in std::fs::read_dir(&dir).with_context(|| format!("list {}", dir.display()))? {
             let entry = entry?;
             let (kind, path) = (entry.file_type()?, entry.path());
             if kind.is_dir() {
-                left.push(path);
+                pending_dirs.push(path);
             } else if kind.is_file() {
                 let file = File::open(&path).with_context(|| format!("open {}", path.display()))?;
                 evict_file(&file)?;
@@ -85,7 +85,7 @@ pub(crate) fn evict_from_page_cache(dir: &Path) -> anyhow::Result<()> {
         }
     }
     match largest {
-        Some((size, path)) if size >= CHECKED_BYTES as u64 => ensure_on_disk(&path),
+        Some((size, path)) if size >= CACHE_CHECK_BYTES as u64 => ensure_on_disk(&path),
         _ => Ok(()),
     }
 }
@@ -98,12 +98,12 @@ fn evict_file(file: &File) -> anyhow::Result<()> {
 fn ensure_on_disk(path: &Path) -> anyhow::Result<()> {
     let mut file = File::open(path).with_context(|| format!("open {}", path.display()))?;
     let before = process_io::of(std::process::id())?.read_bytes;
-    let mut bytes = vec![0; CHECKED_BYTES];
+    let mut bytes = vec![0; CACHE_CHECK_BYTES];
     file.read_exact(&mut bytes)
         .with_context(|| format!("read {}", path.display()))?;
     let read = process_io::of(std::process::id())?.read_bytes - before;
     ensure!(
-        read >= CHECKED_BYTES as u64,
+        read >= CACHE_CHECK_BYTES as u64,
         "{} stays in the page cache: cold reads cannot be measured on this file system",
         path.display()
     );

@@ -39,34 +39,32 @@ async fn try_fill(server: &Server, mailbox: Mailbox) -> anyhow::Result<()> {
     } else {
         mailbox.messages.div_ceil(FILL_BATCH).min(FILL_CLIENTS)
     };
-    let (stock, done) = (
-        Arc::new(MessageGenerator::of(mailbox.kind, mailbox.size)),
+    let (generator, next_message) = (
+        Arc::new(MessageGenerator::with_kind(mailbox.kind, mailbox.size)),
         Arc::new(AtomicUsize::new(0)),
     );
     let mut tasks = JoinSet::new();
     for client in 0..clients {
         let address = server.imap[client % server.imap.len()];
-        let (stock, done) = (stock.clone(), done.clone());
+        let (generator, next_message) = (generator.clone(), next_message.clone());
         tasks.spawn(async move {
             let mut client = Client::connect(address, &ConnectMode::Plain).await?;
             client.log_in(mailbox.account).await?;
             loop {
-                let from = done.fetch_add(FILL_BATCH, Ordering::Relaxed);
+                let from = next_message.fetch_add(FILL_BATCH, Ordering::Relaxed);
                 let until = mailbox.messages.min(from + FILL_BATCH);
                 if from >= until {
                     return client.log_out().await;
                 }
-                client.append(&stock, from..until, is_multi).await?;
+                client.append(&generator, from..until, is_multi).await?;
             }
         });
     }
-    while let Some(ended) = tasks.join_next().await {
-        ended.context("a client task failed")??;
+    while let Some(joined) = tasks.join_next().await {
+        joined.context("a client task failed")??;
     }
     let answer = first.run("SELECT INBOX").await?;
-    let exists = answer
-        .number("EXISTS")
-        .context("the SELECT response has no EXISTS")?;
+    let exists = answer.number("EXISTS").context("the SELECT response has no EXISTS")?;
     ensure!(exists == mailbox.messages as u64, "the mailbox has {exists} messages");
     first.log_out().await
 }

@@ -13,12 +13,12 @@ use clap::builder::RangedU64ValueParser;
 use serde_json::Value;
 
 use crate::limits::{
-    GROUPS, GROW_FILL_BYTES, GROW_FULL_PERCENT, GROW_MESSAGES_PER_LOOK, GROW_ROW_EVERY, REBUILD_LOOK_EVERY,
-    REBUILD_WITHIN,
+    GROUPS, GROW_FILL_BYTES, GROW_FULL_PERCENT, GROW_MESSAGES_PER_POLL, GROW_ROW_INTERVAL, REBUILD_POLL_INTERVAL,
+    REBUILD_TIMEOUT,
 };
 use crate::report::{format_number, table};
 use crate::senders::{Senders, p99_ms};
-use crate::server::{Build, Halt, Server, Topology};
+use crate::server::{Build, Server, StopMode, Topology};
 use crate::small_disk::SmallDisk;
 use crate::statistics::ratio;
 use crate::turns;
@@ -41,39 +41,39 @@ struct Testbed {
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let place = turns::server_temp_dir(dir)?;
-    let mut site = Testbed::nearly_full(place.path(), options)?;
-    let mut before = site.measure_latencies()?;
+    let temp_dir = turns::server_temp_dir(dir)?;
+    let mut testbed = Testbed::nearly_full(temp_dir.path(), options)?;
+    let mut before = testbed.measure_latencies()?;
     let before_ms = p99_ms(&mut before);
-    let row = |site: &Testbed, time: String, waits: &mut [f64]| {
-        let (shares, p99) = (site.replicas()?, p99_ms(waits));
-        let fills = site
+    let row = |testbed: &Testbed, time: String, latencies: &mut [f64]| {
+        let (replica_counts, p99) = (testbed.replicas()?, p99_ms(latencies));
+        let usage_percents = testbed
             .disks
             .iter()
-            .map(SmallDisk::percent)
+            .map(SmallDisk::usage_percent)
             .collect::<anyhow::Result<Vec<_>>>()?;
         let list = |numbers: &[u64]| Vec::from_iter(numbers.iter().map(u64::to_string)).join(" ");
         anyhow::Ok(vec![
             time,
-            list(&shares),
-            list(&fills),
+            list(&replica_counts),
+            list(&usage_percents),
             format_number(p99),
             format_number(ratio(p99, before_ms)),
         ])
     };
-    let mut rows = vec![row(&site, "before".to_owned(), &mut before)?];
+    let mut rows = vec![row(&testbed, "before".to_owned(), &mut before)?];
 
-    site.server.add_node()?;
-    eprintln!("{}: a node is added", site.server.name);
-    site.server.run_tool(&["rebalance"])?;
-    let (started, mut meanwhile) = (Instant::now(), Vec::new());
-    while site.server.run_tool(&["plan", "show"])?["state"] == "running" {
-        ensure!(started.elapsed() < REBUILD_WITHIN, "the rebalance does not end");
-        let mut waits = site.measure_latencies()?;
-        rows.push(row(&site, started.elapsed().as_secs().to_string(), &mut waits)?);
-        meanwhile.extend(waits);
+    testbed.server.add_node()?;
+    eprintln!("{}: a node is added", testbed.server.name);
+    testbed.server.run_tool(&["rebalance"])?;
+    let (started, mut rebalance_latencies) = (Instant::now(), Vec::new());
+    while testbed.server.run_tool(&["plan", "show"])?["state"] == "running" {
+        ensure!(started.elapsed() < REBUILD_TIMEOUT, "the rebalance does not end");
+        let mut latencies = testbed.measure_latencies()?;
+        rows.push(row(&testbed, started.elapsed().as_secs().to_string(), &mut latencies)?);
+        rebalance_latencies.extend(latencies);
     }
-    rows.push(row(&site, "all of it".to_owned(), &mut meanwhile)?);
+    rows.push(row(&testbed, "all of it".to_owned(), &mut rebalance_latencies)?);
     let header = [
         "time, s",
         "replicas of n1 to n4",
@@ -87,19 +87,19 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     );
     println!("{}\n", table(header.map(str::to_owned).to_vec(), rows.into_iter()));
 
-    let shares = site.replicas()?;
-    let is_even = shares
+    let replica_counts = testbed.replicas()?;
+    let is_even = replica_counts
         .iter()
-        .all(|one| shares.iter().all(|other| one.abs_diff(*other) <= 1));
+        .all(|one| replica_counts.iter().all(|other| one.abs_diff(*other) <= 1));
     ensure!(is_even, "the shelves are not even");
-    site.senders.ensure_no_mail_lost(&site.server)?;
-    site.server.stop()
+    testbed.senders.ensure_no_mail_lost(&testbed.server)?;
+    testbed.server.stop()
 }
 
 impl Testbed {
-    fn nearly_full(place: &Path, options: &Options) -> anyhow::Result<Self> {
-        let (home, shape) = (
-            place.join("holdfast"),
+    fn nearly_full(temp_dir: &Path, options: &Options) -> anyhow::Result<Self> {
+        let (home, topology) = (
+            temp_dir.join("holdfast"),
             Topology {
                 nodes: 3,
                 shelves: 1,
@@ -107,42 +107,46 @@ impl Testbed {
                 base_port: options.base_port,
             },
         );
-        let mut server = Server::holdfast(&home, shape, &Build::own()?)?;
-        server.halt(Halt::InOrder)?;
+        let mut server = Server::holdfast(&home, topology, &Build::under_test()?)?;
+        server.halt(StopMode::Graceful)?;
         // A demo fills its disk further than a cluster does by default.
         let file = home.join("cluster.toml");
         let text = fs::read_to_string(&file).context("read the cluster file")?;
         fs::write(&file, text.replace("shelf_full_percent", "# shelf_full_percent"))
             .context("write the cluster file")?;
         let disk = |node: u16| {
-            let shelf = if node <= shape.nodes {
+            let shelf = if node <= topology.nodes {
                 format!("n{node}/shelf1")
             } else {
                 format!("n{node}-shelf1")
             };
-            SmallDisk::mount(&place.join(format!("disk{node}")), options.megabytes, &home.join(shelf))
+            SmallDisk::mount(
+                &temp_dir.join(format!("disk{node}")),
+                options.megabytes,
+                &home.join(shelf),
+            )
         };
-        let disks = (1..=shape.nodes + 1).map(disk).collect::<anyhow::Result<_>>()?;
+        let disks = (1..=topology.nodes + 1).map(disk).collect::<anyhow::Result<_>>()?;
         let senders = Senders::new()?;
-        let mut site = Self { server, disks, senders };
-        site.server.restart(false)?;
-        while site.disks[0].percent()? < GROW_FULL_PERCENT {
-            site.senders.fill(&site.server, GROW_FILL_BYTES)?;
+        let mut testbed = Self { server, disks, senders };
+        testbed.server.restart(false)?;
+        while testbed.disks[0].usage_percent()? < GROW_FULL_PERCENT {
+            testbed.senders.fill(&testbed.server, GROW_FILL_BYTES)?;
         }
-        site.server.settle()?;
-        Ok(site)
+        testbed.server.settle()?;
+        Ok(testbed)
     }
 
     /// Delivers at a steady rate for one row of the table. Returns the latencies in seconds.
     fn measure_latencies(&mut self) -> anyhow::Result<Vec<f64>> {
-        let (started, mut waits) = (Instant::now(), Vec::new());
-        while started.elapsed() < GROW_ROW_EVERY {
-            let look = Instant::now();
-            waits.extend(self.senders.send(&self.server, GROW_MESSAGES_PER_LOOK)?);
+        let (started, mut latencies) = (Instant::now(), Vec::new());
+        while started.elapsed() < GROW_ROW_INTERVAL {
+            let batch_started = Instant::now();
+            latencies.extend(self.senders.send(&self.server, GROW_MESSAGES_PER_POLL)?);
             self.server.run_tool(&["status"])?;
-            sleep(REBUILD_LOOK_EVERY.saturating_sub(look.elapsed()));
+            sleep(REBUILD_POLL_INTERVAL.saturating_sub(batch_started.elapsed()));
         }
-        Ok(waits)
+        Ok(latencies)
     }
 
     /// Returns the number of complete replicas on each shelf.

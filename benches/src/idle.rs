@@ -20,8 +20,8 @@ use tokio::task::JoinSet;
 use crate::fill::{self, Mailbox};
 use crate::imap::{self, Client, ConnectMode};
 use crate::limits::{
-    ACCOUNTS, DESCRIPTORS, IDLE_MESSAGES, IDLE_OPENERS, IDLE_SESSIONS, IDLE_SESSIONS_MAX, IDLE_SOURCES, IDLE_WATCH,
-    MESSAGE_BYTES,
+    ACCOUNTS, DESCRIPTORS, IDLE_MEASURE_DURATION, IDLE_MESSAGES, IDLE_OPEN_CONCURRENCY, IDLE_SESSIONS,
+    IDLE_SESSIONS_MAX, IDLE_SOURCES, MESSAGE_BYTES,
 };
 use crate::lmtp::{self, Recipients, Workload};
 use crate::memory::{self, Memory};
@@ -62,16 +62,16 @@ struct Measurement {
     /// Server CPU seconds per session until it entered IDLE.
     opening_cpu: f64,
     /// CPU usage in cores while all sessions are idle.
-    waiting_cores: f64,
+    idle_cores: f64,
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     raise_descriptors()?;
-    let (place, runtime) = (turns::server_temp_dir(dir)?, turns::runtime()?);
-    let fewest = options.sessions.iter().copied().min().unwrap_or_default();
-    let mut found = Vec::new();
+    let (temp_dir, runtime) = (turns::server_temp_dir(dir)?, turns::runtime()?);
+    let min_sessions = options.sessions.iter().copied().min().unwrap_or_default();
+    let mut measurements = Vec::new();
     for kind in &options.servers {
-        let mut server = kind.start(place.path(), options.base_port)?;
+        let mut server = kind.start(temp_dir.path(), options.base_port)?;
         for account in 1..=ACCOUNTS {
             let mailbox = Mailbox {
                 account,
@@ -82,15 +82,15 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
             runtime.block_on(fill::fill(&server, mailbox))?;
         }
         for sessions in options.sessions.iter().copied() {
-            if *kind == Kind::Dovecot && sessions > fewest {
+            if *kind == Kind::Dovecot && sessions > min_sessions {
                 continue;
             }
             server.restart(false)?;
-            found.push(measure(&runtime, &server, sessions)?);
+            measurements.push(measure(&runtime, &server, sessions)?);
         }
         server.stop()?;
     }
-    print(&found);
+    print(&measurements);
     Ok(())
 }
 
@@ -106,7 +106,7 @@ fn raise_descriptors() -> anyhow::Result<()> {
 
 fn measure(runtime: &Runtime, server: &Server, sessions: usize) -> anyhow::Result<Measurement> {
     // Warm up with a few sessions, so that the server's one-time allocations are not counted.
-    for client in runtime.block_on(open(server, IDLE_OPENERS * 4))? {
+    for client in runtime.block_on(open(server, IDLE_OPEN_CONCURRENCY * 4))? {
         runtime.block_on(end_session(client))?;
     }
     let cpu_before = server.settle()?;
@@ -115,34 +115,34 @@ fn measure(runtime: &Runtime, server: &Server, sessions: usize) -> anyhow::Resul
     let clients = clients.with_context(|| format!("open {sessions} sessions of {}", server.name))?;
     let cpu_opened = server.settle()?;
     let after = memory::of_trees(server.roots())?;
-    sleep(IDLE_WATCH);
+    sleep(IDLE_MEASURE_DURATION);
     let waiting = server.cpu()?.saturating_sub(cpu_opened);
-    let told = runtime.block_on(deliver_and_expect_notifications(server, clients));
-    told.with_context(|| format!("notify the sessions of {} of a new message", server.name))?;
+    let notified = runtime.block_on(deliver_and_expect_notifications(server, clients));
+    notified.with_context(|| format!("notify the sessions of {} of a new message", server.name))?;
     #[expect(clippy::cast_precision_loss, reason = "a number of sessions")]
     let opening_cpu = cpu_opened.saturating_sub(cpu_before).as_secs_f64() / sessions as f64;
-    let found = Measurement {
+    let measurement = Measurement {
         server: server.name.clone(),
         sessions,
         before,
         after,
         opening_cpu,
-        waiting_cores: waiting.as_secs_f64() / IDLE_WATCH.as_secs_f64(),
+        idle_cores: waiting.as_secs_f64() / IDLE_MEASURE_DURATION.as_secs_f64(),
     };
     eprintln!(
         "{}: {sessions} sessions, {} KiB each",
-        found.server,
-        format_number(found.kib_per_session(|memory| memory.rss))
+        measurement.server,
+        format_number(measurement.kib_per_session(|memory| memory.rss))
     );
-    Ok(found)
+    Ok(measurement)
 }
 
 /// Opens sessions, several at a time, and returns once all are in IDLE. Session `n` uses account `n % ACCOUNTS + 1`.
 async fn open(server: &Server, sessions: usize) -> anyhow::Result<Vec<IdleSession>> {
-    let (how, next) = (imap::tls(&server.trust_anchor)?, Arc::new(AtomicUsize::new(0)));
+    let (connect_mode, next) = (imap::tls(&server.trust_anchor)?, Arc::new(AtomicUsize::new(0)));
     let mut tasks = JoinSet::new();
-    for _ in 0..IDLE_OPENERS {
-        let (how, next, addresses) = (how.clone(), next.clone(), server.imaps.clone());
+    for _ in 0..IDLE_OPEN_CONCURRENCY {
+        let (connect_mode, next, addresses) = (connect_mode.clone(), next.clone(), server.imaps.clone());
         tasks.spawn(async move {
             let mut opened = Vec::new();
             loop {
@@ -152,7 +152,7 @@ async fn open(server: &Server, sessions: usize) -> anyhow::Result<Vec<IdleSessio
                 }
                 let account = number % ACCOUNTS + 1;
                 let address = addresses[number % addresses.len()];
-                opened.push(enter_idle(number, address, account, &how).await?);
+                opened.push(enter_idle(number, address, account, &connect_mode).await?);
             }
         });
     }
@@ -167,16 +167,14 @@ async fn enter_idle(
     number: usize,
     address: SocketAddr,
     account: usize,
-    how: &ConnectMode,
+    connect_mode: &ConnectMode,
 ) -> anyhow::Result<IdleSession> {
     let last = u8::try_from(number % IDLE_SOURCES + 1).context("an address")?;
     let from = SocketAddr::from((Ipv4Addr::new(127, 0, 0, last), 0));
-    let mut client = Client::connect_from(Some(from), address, how).await?;
+    let mut client = Client::connect_from(Some(from), address, connect_mode).await?;
     client.log_in(account).await?;
     let answer = client.run("SELECT INBOX").await?;
-    let exists = answer
-        .number("EXISTS")
-        .context("the SELECT response has no EXISTS")?;
+    let exists = answer.number("EXISTS").context("the SELECT response has no EXISTS")?;
     let tag = client.next_tag();
     client.send(format!("{tag} IDLE\r\n").as_bytes()).await?;
     client.wait_for("+").await?;
@@ -195,26 +193,26 @@ async fn end_session(waiter: IdleSession) -> anyhow::Result<()> {
 
 /// Delivers a message to the first account.
 async fn deliver_and_expect_notifications(server: &Server, waiters: Vec<IdleSession>) -> anyhow::Result<()> {
-    let work = Workload {
+    let workload = Workload {
         connections: 1,
         recipients: Recipients::Accounts(1),
-        stock: Arc::new(MessageGenerator::new(MESSAGE_BYTES[0])),
+        generator: Arc::new(MessageGenerator::new(MESSAGE_BYTES[0])),
         duration: Duration::from_secs(60),
         messages_max: 1,
     };
     let started = Instant::now();
     // The message number selects the account and makes each message of a run unique.
     let number = Arc::new(AtomicU64::new((waiters.len() * ACCOUNTS) as u64));
-    let load = lmtp::deliver(&server.lmtp, &work, &number).await?;
+    let load = lmtp::deliver(&server.lmtp, &workload, &number).await?;
     ensure!(load.operations == 1, "{} messages were delivered", load.operations);
-    let mut told = 0;
+    let mut notified = 0;
     for mut waiter in waiters.into_iter().filter(|waiter| waiter.account == 1) {
-        let news = format!("* {} EXISTS", waiter.exists + 1);
-        waiter.client.wait_for(&news).await?;
-        told += 1;
+        let exists_line = format!("* {} EXISTS", waiter.exists + 1);
+        waiter.client.wait_for(&exists_line).await?;
+        notified += 1;
     }
     eprintln!(
-        "{told} sessions were notified within {:.2} s",
+        "{notified} sessions were notified within {:.2} s",
         started.elapsed().as_secs_f64()
     );
     Ok(())
@@ -222,15 +220,15 @@ async fn deliver_and_expect_notifications(server: &Server, waiters: Vec<IdleSess
 
 impl Measurement {
     /// KiB per session.
-    fn kib_per_session(&self, of: impl Fn(&Memory) -> u64) -> f64 {
-        let more = of(&self.after).saturating_sub(of(&self.before));
+    fn kib_per_session(&self, metric: impl Fn(&Memory) -> u64) -> f64 {
+        let growth = metric(&self.after).saturating_sub(metric(&self.before));
         #[expect(clippy::cast_precision_loss, reason = "octets of memory")]
-        let each = more as f64 / self.sessions as f64 / 1_024.0;
-        each
+        let kib = growth as f64 / self.sessions as f64 / 1_024.0;
+        kib
     }
 }
 
-fn print(found: &[Measurement]) {
+fn print(measurement: &[Measurement]) {
     println!("### Memory of sessions in IDLE, over TLS\n");
     let header = [
         "sessions",
@@ -243,18 +241,21 @@ fn print(found: &[Measurement]) {
         "CPU while all wait, cores",
         "goal",
     ];
-    let row = |found: &Measurement| {
+    let row = |measurement: &Measurement| {
         vec![
-            found.sessions.to_string(),
-            found.server.clone(),
-            (found.before.rss >> 20).to_string(),
-            (found.after.rss >> 20).to_string(),
-            format_number(found.kib_per_session(|memory| memory.rss)),
-            format_number(found.kib_per_session(|memory| memory.pss)),
-            format_number(found.opening_cpu * 1e6),
-            format!("{:.3}", found.waiting_cores),
+            measurement.sessions.to_string(),
+            measurement.server.clone(),
+            (measurement.before.rss >> 20).to_string(),
+            (measurement.after.rss >> 20).to_string(),
+            format_number(measurement.kib_per_session(|memory| memory.rss)),
+            format_number(measurement.kib_per_session(|memory| memory.pss)),
+            format_number(measurement.opening_cpu * 1e6),
+            format!("{:.3}", measurement.idle_cores),
             "≤ 20 KiB".to_owned(),
         ]
     };
-    println!("{}\n", table(header.map(str::to_owned).to_vec(), found.iter().map(row)));
+    println!(
+        "{}\n",
+        table(header.map(str::to_owned).to_vec(), measurement.iter().map(row))
+    );
 }

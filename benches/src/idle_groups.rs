@@ -8,7 +8,7 @@ use anyhow::ensure;
 use clap::builder::RangedU64ValueParser;
 
 use crate::cpu;
-use crate::limits::{IDLE_GROUP_SETTLE, IDLE_GROUPS_SETTLE, SECONDS_MAX};
+use crate::limits::{MANY_GROUPS_SETTLE_TIME, ONE_GROUP_SETTLE_TIME, SECONDS_MAX};
 use crate::memory;
 use crate::report::table;
 use crate::server::Server;
@@ -41,57 +41,57 @@ struct Measurement {
     /// CPU usage of each node, in per cent of a core.
     per_cent: Vec<f64>,
     rss: u64,
-    others: f64,
+    other_processes_cores: f64,
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let place = turns::server_temp_dir(dir)?;
-    let (mut found, wanted) = (Vec::new(), Duration::from_secs(options.seconds));
+    let temp_dir = turns::server_temp_dir(dir)?;
+    let (mut measurements, duration) = (Vec::new(), Duration::from_secs(options.seconds));
     for kind in &options.servers {
         ensure!(*kind != Kind::Dovecot, "Dovecot has no groups");
-        let mut server = kind.start_with(options.groups, place.path(), options.base_port)?;
-        found.push(measure(&mut server, IDLE_GROUPS_SETTLE, wanted)?);
+        let mut server = kind.start_with(options.groups, temp_dir.path(), options.base_port)?;
+        measurements.push(measure(&mut server, MANY_GROUPS_SETTLE_TIME, duration)?);
         server.stop()?;
         if options.floor {
-            let mut server = kind.start_with(1, &place.path().join("floor"), options.base_port)?;
+            let mut server = kind.start_with(1, &temp_dir.path().join("floor"), options.base_port)?;
             server.name += " with one group";
-            found.push(measure(&mut server, IDLE_GROUP_SETTLE, wanted)?);
+            measurements.push(measure(&mut server, ONE_GROUP_SETTLE_TIME, duration)?);
             server.stop()?;
         }
     }
-    print(options.groups, &found);
+    print(options.groups, &measurements);
     Ok(())
 }
 
-fn measure(server: &mut Server, settle: Duration, wanted: Duration) -> anyhow::Result<Measurement> {
+fn measure(server: &mut Server, settle: Duration, duration: Duration) -> anyhow::Result<Measurement> {
     let started = Instant::now();
     server.restart(false)?;
-    let led_after = started.elapsed().as_secs_f64();
+    let startup_seconds = started.elapsed().as_secs_f64();
     sleep(settle);
     eprintln!("{}: idle from now on", server.name);
-    let of_nodes =
+    let node_cpu_times =
         || -> anyhow::Result<Vec<Duration>> { server.roots().iter().map(|pid| cpu::of_trees(&[*pid])).collect() };
-    let (began, before, machine_before) = (Instant::now(), of_nodes()?, cpu::of_machine()?);
-    sleep(wanted);
-    let (after, took) = (of_nodes()?, began.elapsed().as_secs_f64());
+    let (began, before, machine_before) = (Instant::now(), node_cpu_times()?, cpu::of_machine()?);
+    sleep(duration);
+    let (after, took) = (node_cpu_times()?, began.elapsed().as_secs_f64());
     let used: Vec<Duration> = after
         .iter()
         .zip(before)
         .map(|(after, before)| after.saturating_sub(before))
         .collect();
     let others = (cpu::of_machine()?.saturating_sub(machine_before)).saturating_sub(used.iter().sum());
-    let found = Measurement {
+    let measurement = Measurement {
         server: server.name.clone(),
-        seconds_until_leaders: led_after,
+        seconds_until_leaders: startup_seconds,
         per_cent: used.iter().map(|used| 1e2 * used.as_secs_f64() / took).collect(),
         rss: memory::of_trees(server.roots())?.rss / server.roots().len() as u64,
-        others: others.as_secs_f64() / took,
+        other_processes_cores: others.as_secs_f64() / took,
     };
-    eprintln!("{}: {:?} % of a core", found.server, found.per_cent);
-    Ok(found)
+    eprintln!("{}: {:?} % of a core", measurement.server, measurement.per_cent);
+    Ok(measurement)
 }
 
-fn print(groups: u16, found: &[Measurement]) {
+fn print(groups: u16, measurement: &[Measurement]) {
     println!("### {groups} idle groups\n");
     let header = [
         "server",
@@ -101,16 +101,23 @@ fn print(groups: u16, found: &[Measurement]) {
         "others, cores",
         "goal",
     ];
-    let row = |found: &Measurement| {
-        let per_cent: Vec<String> = found.per_cent.iter().map(|per_cent| format!("{per_cent:.1}")).collect();
+    let row = |measurement: &Measurement| {
+        let per_cent: Vec<String> = measurement
+            .per_cent
+            .iter()
+            .map(|per_cent| format!("{per_cent:.1}"))
+            .collect();
         vec![
-            found.server.clone(),
-            format!("{:.1}", found.seconds_until_leaders),
+            measurement.server.clone(),
+            format!("{:.1}", measurement.seconds_until_leaders),
             per_cent.join(", "),
-            (found.rss >> 20).to_string(),
-            format!("{:.2}", found.others),
+            (measurement.rss >> 20).to_string(),
+            format!("{:.2}", measurement.other_processes_cores),
             "≤ 3 %".to_owned(),
         ]
     };
-    println!("{}\n", table(header.map(str::to_owned).to_vec(), found.iter().map(row)));
+    println!(
+        "{}\n",
+        table(header.map(str::to_owned).to_vec(), measurement.iter().map(row))
+    );
 }

@@ -5,9 +5,9 @@ use std::time::Duration;
 /// Size of the appends that probe the disk: that of a small message.
 pub(crate) const PROBE_BYTES: usize = 4 << 10;
 /// Bytes read from a file to check whether it is cached.
-pub(crate) const CHECKED_BYTES: usize = 64 << 10;
+pub(crate) const CACHE_CHECK_BYTES: usize = 64 << 10;
 /// Duration of one disk probe.
-pub(crate) const PROBE_FOR: Duration = Duration::from_millis(200);
+pub(crate) const PROBE_DURATION: Duration = Duration::from_millis(200);
 
 /// Connections of the delivery runs.
 pub(crate) const CONNECTIONS: [usize; 3] = [1, 16, 64];
@@ -18,7 +18,7 @@ pub(crate) const ACCOUNTS: usize = 100;
 /// Distinct bodies of each size. Every message has a unique header.
 pub(crate) const BODIES: usize = 64;
 /// Time that the filter of `screening` takes for a message.
-pub(crate) const FILTER_TAKES: Duration = Duration::from_millis(20);
+pub(crate) const FILTER_LATENCY: Duration = Duration::from_millis(20);
 /// Longest line of a reply.
 pub(crate) const REPLY_LINE_BYTES_MAX: u64 = 4 << 10;
 
@@ -42,7 +42,7 @@ pub(crate) const SHORT_MESSAGE_BYTES: usize = 1 << 10;
 /// Maximum messages in a mailbox.
 pub(crate) const MAILBOX_MESSAGES_MAX: u64 = 1_000_000;
 /// Days for which a client stays offline.
-pub(crate) const AWAY_DAYS: u64 = 31;
+pub(crate) const OFFLINE_DAYS: u64 = 31;
 
 /// Messages in one pipelined batch or one MULTIAPPEND.
 pub(crate) const APPEND_BATCH: usize = 50;
@@ -61,61 +61,61 @@ pub(crate) const IDLE_SESSIONS_MAX: u64 = 16_000;
 /// Messages in the INBOX of each account in `bench idle`.
 pub(crate) const IDLE_MESSAGES: usize = 10;
 /// Sessions that are opened at once.
-pub(crate) const IDLE_OPENERS: usize = 16;
+pub(crate) const IDLE_OPEN_CONCURRENCY: usize = 16;
 /// Local source addresses of the idle sessions.
 pub(crate) const IDLE_SOURCES: usize = 100;
 /// How long the server's CPU time is measured while the sessions are idle.
-pub(crate) const IDLE_WATCH: Duration = Duration::from_secs(5);
+pub(crate) const IDLE_MEASURE_DURATION: Duration = Duration::from_secs(5);
 /// File descriptor limit requested for each end of the connections.
 pub(crate) const DESCRIPTORS: u64 = 20_000;
 
 /// Maximum megabytes delivered to measure write amplification.
 pub(crate) const WRITTEN_MEGABYTES_MAX: u64 = 4_096;
 /// Timeout for delivering the mail of the write amplification benchmark.
-pub(crate) const WRITTEN_WITHIN: Duration = Duration::from_secs(240);
+pub(crate) const WRITTEN_DELIVERY_TIMEOUT: Duration = Duration::from_secs(240);
 /// Compactions count as finished once a server has written almost nothing for this long.
-pub(crate) const WRITTEN_QUIET: Duration = Duration::from_secs(3);
+pub(crate) const WRITTEN_QUIET_PERIOD: Duration = Duration::from_secs(3);
 /// Timeout for the compactions to finish.
-pub(crate) const WRITTEN_SETTLE_WITHIN: Duration = Duration::from_secs(30);
+pub(crate) const WRITTEN_SETTLE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Maximum messages on a node that is restarted.
 pub(crate) const RESTART_MESSAGES_MAX: u64 = 10_000_000;
 /// Timeout for the deliveries that fill a server.
-pub(crate) const FILL_WITHIN: Duration = Duration::from_secs(600);
+pub(crate) const FILL_TIMEOUT: Duration = Duration::from_secs(600);
 /// Poll interval for a starting node, and therefore the resolution of the measured start time.
-pub(crate) const RESTART_LOOK_EVERY: Duration = Duration::from_millis(20);
+pub(crate) const RESTART_POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// Size of the messages that are backed up.
 pub(crate) const BACKUP_MESSAGE_BYTES: usize = 2 << 10;
 /// The clients reconnect after this many messages, because a node closes a connection that has carried too many.
 pub(crate) const BACKUP_FILL_STEP: u64 = 50_000;
 /// Before the second backup, the message count divided by this number of messages is added.
-pub(crate) const BACKUP_CHANGED_SHARE: u64 = 100;
+pub(crate) const BACKUP_INCREMENT_DIVISOR: u64 = 100;
 
 /// Clients that deliver during a shelf rebuild: few enough to leave most of the machine to the rebuild.
 pub(crate) const REBUILD_CLIENTS: usize = 4;
 /// How long the clients' latency is measured before the rebuild.
-pub(crate) const REBUILD_WATCH: Duration = Duration::from_secs(8);
+pub(crate) const REBUILD_BASELINE_DURATION: Duration = Duration::from_secs(8);
 /// Interval between checks that all replicas are back.
-pub(crate) const REBUILD_LOOK_EVERY: Duration = Duration::from_millis(200);
+pub(crate) const REBUILD_POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// The same interval on an idle cluster, where each check takes CPU time from the rebuild.
-pub(crate) const REBUILD_IDLE_LOOK_EVERY: Duration = Duration::from_secs(1);
+pub(crate) const REBUILD_IDLE_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Timeout for a rebuild.
-pub(crate) const REBUILD_WITHIN: Duration = Duration::from_secs(600);
+pub(crate) const REBUILD_TIMEOUT: Duration = Duration::from_secs(600);
 /// The rebuild under load is slow, so its amount of mail is divided by this.
-pub(crate) const REBUILD_LOADED_SHARE: u64 = 4;
+pub(crate) const REBUILD_LOADED_DIVISOR: u64 = 4;
 /// Disk usage of a cluster when it grows, in per cent.
 pub(crate) const GROW_FULL_PERCENT: u64 = 80;
 /// Bytes delivered between two checks of the disk usage.
 pub(crate) const GROW_FILL_BYTES: u64 = 32 << 20;
 /// Messages delivered in each [`REBUILD_POLL_INTERVAL`] while the cluster grows. More would fill the disks.
-pub(crate) const GROW_MESSAGES_PER_LOOK: u64 = 8;
+pub(crate) const GROW_MESSAGES_PER_POLL: u64 = 8;
 /// Interval between two rows of the time series.
-pub(crate) const GROW_ROW_EVERY: Duration = Duration::from_secs(15);
+pub(crate) const GROW_ROW_INTERVAL: Duration = Duration::from_secs(15);
 /// Settling time of a node with many groups before its CPU time is measured. Leaders are rebalanced during this time, five a
 /// second.
-pub(crate) const IDLE_GROUPS_SETTLE: Duration = Duration::from_secs(35);
+pub(crate) const MANY_GROUPS_SETTLE_TIME: Duration = Duration::from_secs(35);
 /// Settling time of a node with one group before its CPU time is measured.
-pub(crate) const IDLE_GROUP_SETTLE: Duration = Duration::from_secs(6);
+pub(crate) const ONE_GROUP_SETTLE_TIME: Duration = Duration::from_secs(6);
 
 /// Maximum run time of one cell, in seconds: the written data must fit on the disk.
 pub(crate) const SECONDS_MAX: u64 = 60;
@@ -123,35 +123,35 @@ pub(crate) const SECONDS_MAX: u64 = 60;
 pub(crate) const ROUNDS_MAX: usize = 20;
 
 /// Timeout for one reply of a server. Longer than the time that SMTP servers take to answer the end of data.
-pub(crate) const ANSWER_WITHIN: Duration = Duration::from_secs(40);
+pub(crate) const REPLY_TIMEOUT: Duration = Duration::from_secs(40);
 /// Timeout for starting a server, including creating its accounts.
-pub(crate) const START_WITHIN: Duration = Duration::from_secs(180);
+pub(crate) const START_TIMEOUT: Duration = Duration::from_secs(180);
 /// Timeout for stopping a server, after which it is killed.
-pub(crate) const STOP_WITHIN: Duration = Duration::from_secs(40);
+pub(crate) const STOP_TIMEOUT: Duration = Duration::from_secs(40);
 /// Poll interval for a server that starts, stops or settles.
-pub(crate) const LOOK_EVERY: Duration = Duration::from_millis(200);
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// A server has settled when it uses less than this share of a core.
 pub(crate) const SETTLED_CORES: f64 = 0.15;
 /// Maximum wait for a server's background work after the last reply. That work counts towards its cost.
-pub(crate) const SETTLE_WITHIN: Duration = Duration::from_secs(4);
+pub(crate) const SETTLE_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Maximum outbound messages submitted to a server.
 pub(crate) const QUEUE_MESSAGES_MAX: u64 = 1_000_000;
 /// Timeout for a server to send all queued outbound messages.
-pub(crate) const QUEUE_WITHIN: Duration = Duration::from_mins(30);
+pub(crate) const QUEUE_DRAIN_TIMEOUT: Duration = Duration::from_mins(30);
 /// Interval between memory samples while a server drains its queue. With hundreds of processes a sample is expensive.
-pub(crate) const QUEUE_LOOK_EVERY: Duration = Duration::from_secs(5);
+pub(crate) const QUEUE_SAMPLE_INTERVAL: Duration = Duration::from_secs(5);
 /// Postfix's SMTP client processes: as many as a node has outbound connections.
 pub(crate) const POSTFIX_SENDERS: usize = 256;
 /// Connect timeout of Postfix's SMTP clients. With the default of 30 s, hosts that drop packets would tie up all client
 /// processes.
-pub(crate) const POSTFIX_CONNECT_WITHIN: Duration = Duration::from_secs(1);
+pub(crate) const POSTFIX_CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Messages in the mailbox that the microbenchmarks open and read.
 pub(crate) const MICRO_MESSAGES: usize = 200;
 /// Maximum ratio of a hot path's instruction count to its baseline.
-pub(crate) const DEARER_MAX: f64 = 1.1;
+pub(crate) const INSTRUCTION_RATIO_MAX: f64 = 1.1;
 
 /// Writers of the runs on one shelf.
 pub(crate) const WRITERS: [usize; 4] = [1, 8, 64, 512];
@@ -166,7 +166,7 @@ pub(crate) const CACHE_BYTES: usize = 32 << 20;
 
 const _: () = assert!(HEAD_BYTES <= shelf::limits::HEAD_BYTES_MAX && BLOB_BYTES <= shelf::limits::BLOB_BYTES_MAX);
 const _: () = assert!(512 * (HEAD_BYTES + BLOB_BYTES) < shelf::limits::QUEUE_BYTES_MAX);
-const _: () = assert!(LOOK_EVERY.as_millis() < SETTLE_WITHIN.as_millis());
+const _: () = assert!(POLL_INTERVAL.as_millis() < SETTLE_TIMEOUT.as_millis());
 const _: () = assert!(IDLE_SESSIONS[1] as u64 <= IDLE_SESSIONS_MAX && IDLE_SESSIONS_MAX < DESCRIPTORS);
 const _: () = assert!(IDLE_SOURCES < 255, "the last octet of an address");
 const _: () = assert!(SHORT_MESSAGE_BYTES > message_head_bytes_max());

@@ -16,7 +16,7 @@ use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
-use crate::limits::{ACCOUNTS, ANSWER_WITHIN, REPLY_LINE_BYTES_MAX};
+use crate::limits::{ACCOUNTS, REPLY_LINE_BYTES_MAX, REPLY_TIMEOUT};
 use crate::message::MessageGenerator;
 use crate::turns::Load;
 
@@ -25,7 +25,7 @@ use crate::turns::Load;
 pub(crate) struct Workload {
     pub(crate) connections: usize,
     pub(crate) recipients: Recipients,
-    pub(crate) stock: Arc<MessageGenerator>,
+    pub(crate) generator: Arc<MessageGenerator>,
     /// Approximate duration.
     pub(crate) duration: Duration,
     /// Maximum messages. A message to several accounts counts once.
@@ -52,10 +52,10 @@ impl Recipients {
         }
     }
 
-    fn address(self, number: u64, at: u64) -> String {
+    fn address(self, number: u64, recipient_index: u64) -> String {
         match self {
             Self::Accounts(_) | Self::AccountOverSmtp => {
-                format!("user{}@demo.test", (number + at) % ACCOUNTS as u64 + 1)
+                format!("user{}@demo.test", (number + recipient_index) % ACCOUNTS as u64 + 1)
             }
             Self::Remote(domains, began) => {
                 format!("{number}.{}@d{}.test", began.elapsed().as_millis(), number % domains)
@@ -86,27 +86,34 @@ impl Stamp {
 /// When a server does not answer, or answers with an error.
 pub(crate) async fn deliver(
     addresses: &[SocketAddr],
-    work: &Workload,
-    numbers: &Arc<AtomicU64>,
+    workload: &Workload,
+    next_number: &Arc<AtomicU64>,
 ) -> anyhow::Result<Load> {
     let mut clients = Vec::new();
-    for address in addresses.iter().cycle().take(work.connections) {
-        clients.push(Client::connect(*address, work.recipients).await?);
+    for address in addresses.iter().cycle().take(workload.connections) {
+        clients.push(Client::connect(*address, workload.recipients).await?);
     }
     let started = Instant::now();
     let mut tasks = JoinSet::new();
-    let last = numbers.load(Ordering::Relaxed).saturating_add(work.messages_max);
+    let end_number = next_number
+        .load(Ordering::Relaxed)
+        .saturating_add(workload.messages_max);
     for client in clients {
-        tasks.spawn(client.run(work.clone(), numbers.clone(), started + work.duration, last));
+        tasks.spawn(client.run(
+            workload.clone(),
+            next_number.clone(),
+            started + workload.duration,
+            end_number,
+        ));
     }
-    let mut waits = Vec::new();
-    while let Some(ended) = tasks.join_next().await {
-        waits.extend(ended.context("a client task failed")??);
+    let mut latencies = Vec::new();
+    while let Some(joined) = tasks.join_next().await {
+        latencies.extend(joined.context("a client task failed")??);
     }
     Ok(Load {
         elapsed: started.elapsed(),
-        operations: waits.len() * work.recipients.count(),
-        latencies: waits,
+        operations: latencies.len() * workload.recipients.count(),
+        latencies,
     })
 }
 
@@ -133,10 +140,10 @@ impl Client {
             Recipients::AccountOverSmtp | Recipients::Remote(..) => b"EHLO bench.sender.test\r\n",
         };
         client.send(hello).await?;
-        let offered = client.expect("250").await?;
-        client.declares_size = offered.iter().any(|line| line[4..].starts_with("SIZE"));
+        let extensions = client.expect("250").await?;
+        client.declares_size = extensions.iter().any(|line| line[4..].starts_with("SIZE"));
         ensure!(
-            offered.iter().any(|line| &line[4..] == "PIPELINING"),
+            extensions.iter().any(|line| &line[4..] == "PIPELINING"),
             "{address} does not offer PIPELINING"
         );
         Ok(client)
@@ -144,50 +151,53 @@ impl Client {
 
     async fn run(
         mut self,
-        work: Workload,
-        numbers: Arc<AtomicU64>,
-        until: Instant,
-        last: u64,
+        workload: Workload,
+        next_number: Arc<AtomicU64>,
+        deadline: Instant,
+        end_number: u64,
     ) -> anyhow::Result<Vec<f64>> {
-        let (mut waits, mut message) = (Vec::new(), Vec::new());
-        while Instant::now() < until {
-            let number = numbers.fetch_add(1, Ordering::Relaxed);
-            if number >= last {
+        let (mut latencies, mut message) = (Vec::new(), Vec::new());
+        while Instant::now() < deadline {
+            let number = next_number.fetch_add(1, Ordering::Relaxed);
+            if number >= end_number {
                 break;
             }
-            work.stock.write(number, &mut message);
+            workload.generator.write(number, &mut message);
             message.extend_from_slice(b".\r\n");
             let started = Instant::now();
-            let delivered = timeout(ANSWER_WITHIN, self.deliver(number, &work, &message)).await;
+            let delivered = timeout(REPLY_TIMEOUT, self.deliver(number, &workload, &message)).await;
             delivered.with_context(|| format!("{} does not answer", self.address))??;
-            waits.push(started.elapsed().as_secs_f64());
+            latencies.push(started.elapsed().as_secs_f64());
         }
         self.send(b"QUIT\r\n").await?;
-        Ok(waits)
+        Ok(latencies)
     }
 
     /// `message` includes the terminating dot.
-    async fn deliver(&mut self, number: u64, work: &Workload, message: &[u8]) -> anyhow::Result<()> {
+    async fn deliver(&mut self, number: u64, workload: &Workload, message: &[u8]) -> anyhow::Result<()> {
         let mut commands = "MAIL FROM:<ann@sender.test>".to_owned();
         if self.declares_size {
             commands.push_str(&format!(" SIZE={}", message.len() - 3));
         }
-        commands.push_str(if work.stock.is_8bit() {
+        commands.push_str(if workload.generator.is_8bit() {
             " BODY=8BITMIME\r\n"
         } else {
             "\r\n"
         });
-        for at in 0..work.recipients.count() as u64 {
-            commands.push_str(&format!("RCPT TO:<{}>\r\n", work.recipients.address(number, at)));
+        for recipient_index in 0..workload.recipients.count() as u64 {
+            commands.push_str(&format!(
+                "RCPT TO:<{}>\r\n",
+                workload.recipients.address(number, recipient_index)
+            ));
         }
         commands.push_str("DATA\r\n");
         self.send(commands.as_bytes()).await?;
-        for _ in 0..=work.recipients.count() {
+        for _ in 0..=workload.recipients.count() {
             self.expect("250").await?;
         }
         self.expect("354").await?;
         self.send(message).await?;
-        for _ in 0..work.recipients.count() {
+        for _ in 0..workload.recipients.count() {
             self.expect("250").await?;
         }
         Ok(())

@@ -25,27 +25,29 @@ pub(crate) struct Options {
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let bench = Bench::start(dir, &options.turns)?;
-    let mut findings = Results {
+    let mut results = Results {
         title: "Log-ins over TLS",
         headings: vec!["clients"],
         cells: LOGIN_CLIENTS
             .map(|clients| Cell::new([&clients.to_string()], ""))
             .to_vec(),
         unit: "log-in",
-        shown: SpeedFormat::Rate,
+        speed_format: SpeedFormat::Rate,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
     for server in &bench.servers {
         bench.runtime.block_on(log_in_everywhere(server))?;
     }
-    let next = Arc::default();
-    bench.all_turns(&mut findings, options.turns.each.turn_duration(), |which, wanted| {
-        let clients = LOGIN_CLIENTS[which.cell];
-        let turn = bench.turn(which, async |server| log_in_for(server, clients, &next, wanted).await);
+    let next_account = Arc::default();
+    bench.run_all_turns(&mut results, options.turns.each.turn_duration(), |turn_id, duration| {
+        let clients = LOGIN_CLIENTS[turn_id.cell];
+        let turn = bench.turn(turn_id, async |server| {
+            run_login_clients(server, clients, &next_account, duration).await
+        });
         turn.map(Some)
     })?;
-    findings.print(&bench.servers)?;
+    results.print(&bench.servers)?;
     bench.stop()
 }
 
@@ -62,36 +64,36 @@ async fn log_in_everywhere(server: &Server) -> anyhow::Result<()> {
 }
 
 /// Runs `clients` concurrent clients that each log in and out repeatedly.
-async fn log_in_for(
+async fn run_login_clients(
     server: &Server,
     clients: usize,
-    next: &Arc<AtomicUsize>,
-    wanted: Duration,
+    next_account: &Arc<AtomicUsize>,
+    duration: Duration,
 ) -> anyhow::Result<Load> {
-    let (how, started) = (imap::tls(&server.trust_anchor)?, Instant::now());
+    let (connect_mode, started) = (imap::tls(&server.trust_anchor)?, Instant::now());
     let mut tasks = JoinSet::new();
     for address in server.imaps.iter().copied().cycle().take(clients) {
-        let (how, next) = (how.clone(), next.clone());
+        let (connect_mode, next_account) = (connect_mode.clone(), next_account.clone());
         tasks.spawn(async move {
-            let mut waits = Vec::new();
-            while started.elapsed() < wanted {
-                let begun = Instant::now();
-                let account = next.fetch_add(1, Ordering::Relaxed) % ACCOUNTS + 1;
-                let mut client = Client::connect(address, &how).await?;
+            let mut latencies = Vec::new();
+            while started.elapsed() < duration {
+                let login_started = Instant::now();
+                let account = next_account.fetch_add(1, Ordering::Relaxed) % ACCOUNTS + 1;
+                let mut client = Client::connect(address, &connect_mode).await?;
                 client.log_in(account).await?;
-                waits.push(begun.elapsed().as_secs_f64());
+                latencies.push(login_started.elapsed().as_secs_f64());
                 client.log_out().await?;
             }
-            anyhow::Ok(waits)
+            anyhow::Ok(latencies)
         });
     }
-    let mut waits = Vec::new();
+    let mut latencies = Vec::new();
     while let Some(ended) = tasks.join_next().await {
-        waits.extend(ended.context("a client task failed")??);
+        latencies.extend(ended.context("a client task failed")??);
     }
     Ok(Load {
         elapsed: started.elapsed(),
-        operations: waits.len(),
-        latencies: waits,
+        operations: latencies.len(),
+        latencies,
     })
 }

@@ -29,7 +29,7 @@ pub(crate) struct Options {
     messages: usize,
     /// The commands, separated by commas
     #[arg(long, value_enum, value_delimiter = ',', value_name = "COMMANDS",
-          default_values_t = COMMANDS.map(|work| work.asked))]
+          default_values_t = COMMANDS.map(|work| work.kind))]
     commands: Vec<CommandKind>,
 }
 
@@ -56,7 +56,7 @@ enum CommandKind {
 }
 
 /// The commands that share one server start. Each command that reads bodies must find them cold.
-const STARTS: [&[CommandKind]; 6] = [
+const COMMANDS_PER_START: [&[CommandKind]; 6] = [
     &[
         CommandKind::Select,
         CommandKind::Flags,
@@ -72,89 +72,89 @@ const STARTS: [&[CommandKind]; 6] = [
 
 /// A command that is measured.
 struct MeasuredCommand {
-    asked: CommandKind,
-    what: &'static str,
+    kind: CommandKind,
+    label: &'static str,
     command: &'static str,
     goals: [&'static str; 3],
     /// Whether the command runs on the smaller mailbox.
-    in_small: bool,
+    uses_small_mailbox: bool,
     /// Whether the first execution ever is reported separately.
-    has_first: bool,
+    reports_first_run: bool,
 }
 
 const COMMANDS: [MeasuredCommand; 9] = [
     MeasuredCommand {
-        asked: CommandKind::Select,
-        what: "SELECT",
+        kind: CommandKind::Select,
+        label: "SELECT",
         command: "SELECT INBOX",
         goals: ["", "≤ 0.5", "≤ 1"],
-        in_small: false,
-        has_first: false,
+        uses_small_mailbox: false,
+        reports_first_run: false,
     },
     MeasuredCommand {
-        asked: CommandKind::Flags,
-        what: "FETCH 1:* FLAGS",
+        kind: CommandKind::Flags,
+        label: "FETCH 1:* FLAGS",
         command: "FETCH 1:* (FLAGS)",
         goals: ["", "≤ 1", "≤ 1"],
-        in_small: false,
-        has_first: false,
+        uses_small_mailbox: false,
+        reports_first_run: false,
     },
     MeasuredCommand {
-        asked: CommandKind::Envelope,
-        what: "FETCH 1:* ENVELOPE",
+        kind: CommandKind::Envelope,
+        label: "FETCH 1:* ENVELOPE",
         command: "FETCH 1:* (ENVELOPE)",
         goals: ["", "", "≤ 1"],
-        in_small: true,
-        has_first: true,
+        uses_small_mailbox: true,
+        reports_first_run: true,
     },
     MeasuredCommand {
-        asked: CommandKind::Body,
-        what: "FETCH 1:* BODY.PEEK[]",
+        kind: CommandKind::Body,
+        label: "FETCH 1:* BODY.PEEK[]",
         command: "FETCH 1:* (BODY.PEEK[])",
         goals: ["", "", "≤ 1"],
-        in_small: true,
-        has_first: false,
+        uses_small_mailbox: true,
+        reports_first_run: false,
     },
     MeasuredCommand {
-        asked: CommandKind::Date,
-        what: "FETCH 1:* HEADER.FIELDS (DATE)",
+        kind: CommandKind::Date,
+        label: "FETCH 1:* HEADER.FIELDS (DATE)",
         command: "FETCH 1:* (BODY.PEEK[HEADER.FIELDS (DATE)])",
         goals: ["", "", "≤ 1"],
-        in_small: true,
-        has_first: true,
+        uses_small_mailbox: true,
+        reports_first_run: true,
     },
     MeasuredCommand {
-        asked: CommandKind::Fields,
-        what: "FETCH 1:* HEADER.FIELDS, 14 names",
+        kind: CommandKind::Fields,
+        label: "FETCH 1:* HEADER.FIELDS, 14 names",
         command: "FETCH 1:* (UID RFC822.SIZE FLAGS BODY.PEEK[HEADER.FIELDS (From To Cc Bcc Subject Date Message-ID \
                   Priority X-Priority References Newsgroups In-Reply-To Content-Type Reply-To)])",
         goals: ["", "", "≤ 1"],
-        in_small: true,
-        has_first: true,
+        uses_small_mailbox: true,
+        reports_first_run: true,
     },
     MeasuredCommand {
-        asked: CommandKind::SortDate,
-        what: "SORT (DATE)",
+        kind: CommandKind::SortDate,
+        label: "SORT (DATE)",
         command: "SORT (DATE) UTF-8 ALL",
         goals: ["", "", ""],
-        in_small: false,
-        has_first: true,
+        uses_small_mailbox: false,
+        reports_first_run: true,
     },
     MeasuredCommand {
-        asked: CommandKind::SortSubject,
-        what: "SORT (SUBJECT)",
+        kind: CommandKind::SortSubject,
+        label: "SORT (SUBJECT)",
         command: "SORT (SUBJECT) UTF-8 ALL",
         goals: ["", "", ""],
-        in_small: false,
-        has_first: true,
+        uses_small_mailbox: false,
+        reports_first_run: true,
     },
     MeasuredCommand {
-        asked: CommandKind::Thread,
-        what: "THREAD REFERENCES",
+        kind: CommandKind::Thread,
+        label: "THREAD REFERENCES",
         command: "THREAD REFERENCES UTF-8 ALL",
         goals: ["", "", ""],
-        in_small: false,
-        has_first: true,
+        uses_small_mailbox: false,
+        reports_first_run: true,
     },
 ];
 
@@ -181,84 +181,84 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         size: MESSAGE_BYTES[0],
         kind: Kind::Mail,
     };
-    let mut reading = MailboxBench {
+    let mut mailbox_bench = MailboxBench {
         bench: Bench::start(dir, &options.turns)?,
         mailboxes: [large, small],
         commands: options.commands.clone(),
-        seconds: options.turns.each.turn_duration(),
+        turn_duration: options.turns.each.turn_duration(),
     };
-    let mut findings = Results {
+    let mut results = Results {
         title: "Large mailboxes",
         headings: vec!["command", "messages", "state"],
-        cells: cells(&reading.mailboxes),
+        cells: cells(&mailbox_bench.mailboxes),
         unit: "command",
-        shown: SpeedFormat::Time,
+        speed_format: SpeedFormat::Time,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
-    reading.fill()?;
+    mailbox_bench.fill()?;
     // The first start flushes the write-ahead log to new files, which stay in the page cache.
-    for server in &mut reading.bench.servers {
+    for server in &mut mailbox_bench.bench.servers {
         server.restart(false)?;
     }
     for round in 1..=options.turns.each.rounds {
-        for server in reading.bench.order(round) {
-            for start in STARTS {
-                reading.commands.clone_from(&options.commands);
-                reading.commands.retain(|asked| start.contains(asked));
-                if reading.commands.is_empty() {
+        for server in mailbox_bench.bench.order(round) {
+            for start in COMMANDS_PER_START {
+                mailbox_bench.commands.clone_from(&options.commands);
+                mailbox_bench.commands.retain(|kind| start.contains(kind));
+                if mailbox_bench.commands.is_empty() {
                     continue;
                 }
-                reading.bench.servers[server].restart(true)?;
-                for mailbox in reading.needed_mailboxes() {
-                    reading.read(&mut findings, server, round, mailbox)?;
+                mailbox_bench.bench.servers[server].restart(true)?;
+                for mailbox in mailbox_bench.needed_mailboxes() {
+                    mailbox_bench.read(&mut results, server, round, mailbox)?;
                 }
             }
         }
     }
-    findings.print(&reading.bench.servers)?;
-    reading.bench.stop()
+    results.print(&mailbox_bench.bench.servers)?;
+    mailbox_bench.bench.stop()
 }
 
 fn cells(mailboxes: &[Mailbox; 2]) -> Vec<Cell> {
-    let of_work = |work: &MeasuredCommand| {
-        let messages = mailboxes[usize::from(work.in_small)].messages.to_string();
+    let cells_of_command = |command: &MeasuredCommand| {
+        let messages = mailboxes[usize::from(command.uses_small_mailbox)].messages.to_string();
         let states = STATES
             .into_iter()
-            .filter(|state| work.has_first || *state != State::First);
+            .filter(|state| command.reports_first_run || *state != State::First);
         let cell = |state| {
             let name = match state {
                 State::First => "first time",
                 State::Cold => "cold",
                 State::Warm => "warm",
             };
-            Cell::new([work.what, &messages, name], work.goals[state as usize])
+            Cell::new([command.label, &messages, name], command.goals[state as usize])
         };
         states.map(cell).collect::<Vec<_>>()
     };
-    COMMANDS.iter().flat_map(of_work).collect()
+    COMMANDS.iter().flat_map(cells_of_command).collect()
 }
 
 /// Returns the index in [`cells`] for a command in a state.
-fn cell_index(work: usize, state: State) -> usize {
-    let of = |work: &MeasuredCommand| if work.has_first { 3 } else { 2 };
-    let before: usize = COMMANDS[..work].iter().map(of).sum();
-    before + state as usize - (3 - of(&COMMANDS[work]))
+fn cell_index(command: usize, state: State) -> usize {
+    let state_count = |command: &MeasuredCommand| if command.reports_first_run { 3 } else { 2 };
+    let before: usize = COMMANDS[..command].iter().map(state_count).sum();
+    before + state as usize - (3 - state_count(&COMMANDS[command]))
 }
 
 struct MailboxBench {
     bench: Bench,
     mailboxes: [Mailbox; 2],
     commands: Vec<CommandKind>,
-    seconds: Duration,
+    turn_duration: Duration,
 }
 
 impl MailboxBench {
     /// Returns the mailboxes that the selected commands use.
     fn needed_mailboxes(&self) -> impl Iterator<Item = usize> {
         let is_needed = |mailbox: &usize| {
-            let mut works = COMMANDS.iter().filter(|work| self.commands.contains(&work.asked));
-            works.any(|work| usize::from(work.in_small) == *mailbox)
+            let mut selected = COMMANDS.iter().filter(|command| self.commands.contains(&command.kind));
+            selected.any(|command| usize::from(command.uses_small_mailbox) == *mailbox)
         };
         (0..self.mailboxes.len()).filter(is_needed)
     }
@@ -277,34 +277,34 @@ impl MailboxBench {
     }
 
     /// Runs all commands on one mailbox of a freshly started server.
-    fn read(&self, findings: &mut Results, server: usize, round: usize, mailbox: usize) -> anyhow::Result<()> {
+    fn read(&self, results: &mut Results, server: usize, round: usize, mailbox: usize) -> anyhow::Result<()> {
         let Mailbox { account, messages, .. } = self.mailboxes[mailbox];
         let running = &self.bench.servers[server];
         let mut client = self.bench.runtime.block_on(log_in(running, account))?;
-        for (at, work) in COMMANDS.iter().enumerate() {
-            let is_opening = work.asked == CommandKind::Select;
-            if work.in_small != (mailbox == 1) || !self.commands.contains(&work.asked) {
-                if is_opening {
-                    self.bench.runtime.block_on(client.run(work.command))?;
+        for (command_index, measured) in COMMANDS.iter().enumerate() {
+            let is_select = measured.kind == CommandKind::Select;
+            if measured.uses_small_mailbox != (mailbox == 1) || !self.commands.contains(&measured.kind) {
+                if is_select {
+                    self.bench.runtime.block_on(client.run(measured.command))?;
                 }
                 continue;
             }
-            let cold = if work.has_first && round == 1 {
+            let cold = if measured.reports_first_run && round == 1 {
                 State::First
             } else {
                 State::Cold
             };
-            for (state, wanted) in [(cold, Duration::ZERO), (State::Warm, self.seconds)] {
-                let which = TurnId {
-                    cell: cell_index(at, state),
+            for (state, duration) in [(cold, Duration::ZERO), (State::Warm, self.turn_duration)] {
+                let turn_id = TurnId {
+                    cell: cell_index(command_index, state),
                     server,
                     round,
                 };
-                let expected = if is_opening { 0 } else { messages };
-                let turn = self.bench.turn(which, async |_| {
-                    repeat(&mut client, work.command, expected, wanted).await
+                let expected = if is_select { 0 } else { messages };
+                let turn = self.bench.turn(turn_id, async |_| {
+                    repeat(&mut client, measured.command, expected, duration).await
                 })?;
-                findings.add(turn, &self.bench.servers);
+                results.add(turn, &self.bench.servers);
             }
         }
         self.bench.runtime.block_on(client.log_out())
@@ -318,26 +318,26 @@ async fn log_in(server: &Server, account: usize) -> anyhow::Result<Client> {
 }
 
 /// Repeats a command for `duration`, at least once.
-async fn repeat(client: &mut Client, command: &str, expected: usize, wanted: Duration) -> anyhow::Result<Load> {
-    let (started, mut waits) = (Instant::now(), Vec::new());
-    while waits.is_empty() || started.elapsed() < wanted {
-        let given = Instant::now();
+async fn repeat(client: &mut Client, command: &str, expected: usize, duration: Duration) -> anyhow::Result<Load> {
+    let (started, mut latencies) = (Instant::now(), Vec::new());
+    while latencies.is_empty() || started.elapsed() < duration {
+        let sent_at = Instant::now();
         let answer = client.run(command).await.context("read a mailbox")?;
-        waits.push(given.elapsed().as_secs_f64());
-        let came = answer.fetched + count_messages(&answer);
-        ensure!(came == expected, "{came} of {expected} messages came");
+        latencies.push(sent_at.elapsed().as_secs_f64());
+        let received = answer.fetched + count_messages(&answer);
+        ensure!(received == expected, "{received} of {expected} messages came");
     }
     Ok(Load {
-        elapsed: Duration::from_secs_f64(waits.iter().sum()),
-        operations: waits.len(),
-        latencies: waits,
+        elapsed: Duration::from_secs_f64(latencies.iter().sum()),
+        operations: latencies.len(),
+        latencies,
     })
 }
 
 /// Counts the messages in a SORT or THREAD response.
 fn count_messages(answer: &Response) -> usize {
-    let named = answer.after("SORT").or_else(|| answer.after("THREAD"));
-    let words = named.unwrap_or_default().split([' ', '(', ')']);
+    let message_list = answer.text_after("SORT").or_else(|| answer.text_after("THREAD"));
+    let words = message_list.unwrap_or_default().split([' ', '(', ')']);
     words.filter(|word| !word.is_empty()).count()
 }
 
@@ -360,6 +360,6 @@ mod tests {
         assert_eq!(keys(2, State::Warm), "FETCH 1:* ENVELOPE 10 warm");
         assert_eq!(keys(3, State::Cold), "FETCH 1:* BODY.PEEK[] 10 cold");
         assert_eq!(cell_index(8, State::Warm), cells.len() - 1);
-        assert_eq!(STARTS.concat(), COMMANDS.map(|work| work.asked));
+        assert_eq!(COMMANDS_PER_START.concat(), COMMANDS.map(|work| work.kind));
     }
 }

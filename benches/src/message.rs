@@ -21,7 +21,7 @@ const LINE_BYTES: usize = 76;
 /// Messages of one conversation.
 const THREAD_MESSAGES: u64 = 5;
 /// Conversations that go on at the same time.
-const THREADS_AT_ONCE: u64 = 20;
+const CONCURRENT_THREADS: u64 = 20;
 
 /// The kind of message content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,10 +46,10 @@ pub(crate) struct MessageGenerator {
 impl MessageGenerator {
     /// Creates a generator for messages of `size` bytes.
     pub(crate) fn new(size: usize) -> Self {
-        Self::of(Kind::Mail, size)
+        Self::with_kind(Kind::Mail, size)
     }
 
-    pub(crate) fn of(kind: Kind, size: usize) -> Self {
+    pub(crate) fn with_kind(kind: Kind, size: usize) -> Self {
         let mut rng = SmallRng::seed_from_u64(size as u64);
         let bodies = (0..BODIES).map(|_| body(&mut rng, kind, size)).collect();
         Self {
@@ -65,9 +65,9 @@ impl MessageGenerator {
     pub(crate) fn signed(mut self, sign: impl Fn(&[u8]) -> anyhow::Result<String>) -> anyhow::Result<Self> {
         self.signatures = vec![String::new(); self.bodies.len()];
         let mut message = Vec::new();
-        for at in 0..self.bodies.len() {
-            self.write(at as u64, &mut message);
-            self.signatures[at] = sign(&message)?;
+        for index in 0..self.bodies.len() {
+            self.write(index as u64, &mut message);
+            self.signatures[index] = sign(&message)?;
         }
         Ok(self)
     }
@@ -80,10 +80,10 @@ impl MessageGenerator {
     /// Clears `out` and writes message `number` into it. No line of the message starts with a dot.
     pub(crate) fn write(&self, number: u64, out: &mut Vec<u8>) {
         out.clear();
-        let at = usize::try_from(number).unwrap_or(usize::MAX) % self.bodies.len();
-        let own =
+        let index = usize::try_from(number).unwrap_or(usize::MAX) % self.bodies.len();
+        let unique_body =
             (self.kind == Kind::Distinct).then(|| body(&mut SmallRng::seed_from_u64(number), self.kind, self.size));
-        let body = own.as_ref().unwrap_or(&self.bodies[at]);
+        let body = unique_body.as_ref().unwrap_or(&self.bodies[index]);
         let (charset, encoding) = match self.kind {
             Kind::Mail | Kind::Conversations | Kind::Distinct => ("us-ascii", "7bit"),
             Kind::Incompressible => ("iso-8859-1", "8bit"),
@@ -104,7 +104,7 @@ impl MessageGenerator {
              Content-Type: text/plain; charset={charset}\r\nContent-Transfer-Encoding: {encoding}\r\n\r\n"
         );
         assert!(out.len() <= message_head_bytes_max(), "a header of {} bytes", out.len());
-        if let Some(signature) = self.signatures.get(at) {
+        if let Some(signature) = self.signatures.get(index) {
             out.splice(..0, signature.bytes());
             return out.extend_from_slice(body);
         }
@@ -115,21 +115,21 @@ impl MessageGenerator {
 
 /// A message references all earlier ones of its conversation. Dates rise by ten minutes, give or take an hour.
 fn write_conversation_fields(number: u64, out: &mut Vec<u8>) -> std::io::Result<()> {
-    let earlier = number / THREADS_AT_ONCE % THREAD_MESSAGES;
-    let first = number - earlier * THREADS_AT_ONCE;
+    let earlier_count = number / CONCURRENT_THREADS % THREAD_MESSAGES;
+    let first = number - earlier_count * CONCURRENT_THREADS;
     let word = |seed| WORDS[SmallRng::seed_from_u64(seed).random_range(0..WORDS.len())];
-    let (sender, topic, mark) = (word(number), word(!first), if earlier > 0 { "Re: " } else { "" });
+    let (sender, topic, reply_prefix) = (word(number), word(!first), if earlier_count > 0 { "Re: " } else { "" });
     let seconds = 1_600_000_000 + number * 600 + number * 1_009 % 3_600;
     let date = jiff::Timestamp::from_second(seconds.cast_signed()).map_err(std::io::Error::other)?;
     write!(
         out,
-        "From: {sender} <{sender}@sender.test>\r\nTo: list@sender.test\r\nSubject: {mark}{topic} {first}\r\nDate: {}\r\n",
+        "From: {sender} <{sender}@sender.test>\r\nTo: list@sender.test\r\nSubject: {reply_prefix}{topic} {first}\r\nDate: {}\r\n",
         date.strftime("%a, %d %b %Y %H:%M:%S +0000")
     )?;
-    if earlier > 0 {
+    if earlier_count > 0 {
         out.write_all(b"References:")?;
-        for step in 0..earlier {
-            write!(out, " <{}.bench@sender.test>", first + step * THREADS_AT_ONCE)?;
+        for step in 0..earlier_count {
+            write!(out, " <{}.bench@sender.test>", first + step * CONCURRENT_THREADS)?;
         }
         out.write_all(b"\r\n")?;
     }
@@ -170,7 +170,7 @@ mod tests {
 
     #[test]
     fn last_message_of_thread_references_earlier_ones_within_size() {
-        let (stock, mut message) = (MessageGenerator::of(Kind::Conversations, 1 << 10), Vec::new());
+        let (stock, mut message) = (MessageGenerator::with_kind(Kind::Conversations, 1 << 10), Vec::new());
         stock.write(999_983, &mut message);
         let ids = [999_903, 999_923, 999_943, 999_963].map(|number| format!(" <{number}.bench@sender.test>"));
         let text = String::from_utf8(message).unwrap();
@@ -183,7 +183,7 @@ mod tests {
         let mut message = Vec::new();
         for (size, number) in [(4 << 10, 0), (64 << 10, u64::MAX)] {
             for kind in [Kind::Mail, Kind::Incompressible] {
-                MessageGenerator::of(kind, size).write(number, &mut message);
+                MessageGenerator::with_kind(kind, size).write(number, &mut message);
                 assert_eq!(message.len(), size);
                 assert!(message.ends_with(b"\r\n"));
                 let lines = message[..size - 2].split(|octet| *octet == b'\n');

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use anyhow::Context;
 use tokio::task::JoinSet;
 
-use self::client::{KINDS, Latencies, MixedClient};
+use self::client::{Latencies, MixedClient, OPERATION_NAMES};
 use crate::fill::{self, Mailbox};
 use crate::limits::{MESSAGE_BYTES, MIXED_CLIENTS, MIXED_MESSAGES};
 use crate::message::{Kind, MessageGenerator};
@@ -29,12 +29,12 @@ pub(crate) struct Options {
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let bench = Bench::start(dir, &options.turns)?;
-    let mut findings = Results {
+    let mut results = Results {
         title: "Mixed IMAP load",
         headings: vec!["clients"],
         cells: vec![Cell::new([&MIXED_CLIENTS.to_string()], "one node ≥ 3, 3 nodes ≥ 1.2")],
         unit: "command",
-        shown: SpeedFormat::Rate,
+        speed_format: SpeedFormat::Rate,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
@@ -50,43 +50,43 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         }
         server.settle()?;
     }
-    let stock = Arc::new(MessageGenerator::new(MESSAGE_BYTES[0]));
-    let mut kinds = vec![Latencies::default(); bench.servers.len()];
-    bench.all_turns(&mut findings, options.turns.each.turn_duration(), |which, wanted| {
-        let mut did = Latencies::default();
-        let turn = bench.turn(which, async |server| {
-            mix(server, which.round, &stock, wanted, &mut did).await
+    let generator = Arc::new(MessageGenerator::new(MESSAGE_BYTES[0]));
+    let mut latencies_by_server = vec![Latencies::default(); bench.servers.len()];
+    bench.run_all_turns(&mut results, options.turns.each.turn_duration(), |turn_id, duration| {
+        let mut turn_latencies = Latencies::default();
+        let turn = bench.turn(turn_id, async |server| {
+            run_mixed_load(server, turn_id.round, &generator, duration, &mut turn_latencies).await
         })?;
-        if which.round > 0 {
-            kinds[which.server].merge(did);
+        if turn_id.round > 0 {
+            latencies_by_server[turn_id.server].merge(turn_latencies);
         }
         Ok(Some(turn))
     })?;
-    findings.print(&bench.servers)?;
+    results.print(&bench.servers)?;
     println!("Median and 99th percentile latency of each command, in ms.\n");
-    println!("{}\n", by_kind(&bench.servers, &mut kinds));
+    println!("{}\n", latency_table(&bench.servers, &mut latencies_by_server));
     bench.stop()
 }
 
 /// Runs the load of one turn.
-async fn mix(
+async fn run_mixed_load(
     server: &Server,
     round: usize,
-    stock: &Arc<MessageGenerator>,
-    wanted: Duration,
-    did: &mut Latencies,
+    generator: &Arc<MessageGenerator>,
+    duration: Duration,
+    latencies: &mut Latencies,
 ) -> anyhow::Result<Load> {
     let started = Instant::now();
     let mut tasks = JoinSet::new();
     for client in 0..MIXED_CLIENTS {
         let address = server.imap[client % server.imap.len()];
-        let mixer = MixedClient::new(address, client, round, stock.clone());
-        tasks.spawn(mixer.run(started + wanted));
+        let mixer = MixedClient::new(address, client, round, generator.clone());
+        tasks.spawn(mixer.run(started + duration));
     }
     while let Some(ended) = tasks.join_next().await {
-        did.merge(ended.context("a client task failed")??);
+        latencies.merge(ended.context("a client task failed")??);
     }
-    let waits: Vec<f64> = did.waits.iter().flatten().copied().collect();
+    let waits: Vec<f64> = latencies.by_operation.iter().flatten().copied().collect();
     Ok(Load {
         elapsed: started.elapsed(),
         operations: waits.len(),
@@ -94,23 +94,27 @@ async fn mix(
     })
 }
 
-fn by_kind(servers: &[Server], kinds: &mut [Latencies]) -> comfy_table::Table {
+fn latency_table(servers: &[Server], latencies_by_server: &mut [Latencies]) -> comfy_table::Table {
     let mut header = vec!["command".to_owned(), "share".to_owned()];
     header.extend(servers.iter().map(|server| server.name.clone()));
-    for did in kinds.iter_mut() {
-        did.waits.iter_mut().for_each(|waits| waits.sort_by(f64::total_cmp));
+    for latencies in latencies_by_server.iter_mut() {
+        latencies
+            .by_operation
+            .iter_mut()
+            .for_each(|waits| waits.sort_by(f64::total_cmp));
     }
-    let all: usize = kinds[0].waits.iter().map(Vec::len).sum();
+    let total: usize = latencies_by_server[0].by_operation.iter().map(Vec::len).sum();
     let row = |kind: usize| {
-        let mut row = vec![KINDS[kind].to_owned()];
+        let mut row = vec![OPERATION_NAMES[kind].to_owned()];
         #[expect(clippy::cast_precision_loss, reason = "numbers of commands")]
-        let share = ratio(kinds[0].waits[kind].len() as f64, all as f64);
+        let share = ratio(latencies_by_server[0].by_operation[kind].len() as f64, total as f64);
         row.push(format!("{:.0} %", 1e2 * share));
-        for did in kinds.iter() {
-            let quantile = |share| format_number(1e3 * crate::statistics::quantile(&did.waits[kind], share));
+        for latencies in latencies_by_server.iter() {
+            let quantile =
+                |share| format_number(1e3 * crate::statistics::quantile(&latencies.by_operation[kind], share));
             row.push(format!("{} / {}", quantile(0.5), quantile(0.99)));
         }
         row
     };
-    table(header, (0..KINDS.len()).map(row))
+    table(header, (0..OPERATION_NAMES.len()).map(row))
 }

@@ -13,7 +13,8 @@ use clap::builder::RangedU64ValueParser;
 
 use crate::disk;
 use crate::limits::{
-    REBUILD_IDLE_LOOK_EVERY, REBUILD_LOADED_SHARE, REBUILD_WATCH, REBUILD_WITHIN, WRITTEN_MEGABYTES_MAX,
+    REBUILD_BASELINE_DURATION, REBUILD_IDLE_POLL_INTERVAL, REBUILD_LOADED_DIVISOR, REBUILD_TIMEOUT,
+    WRITTEN_MEGABYTES_MAX,
 };
 use crate::report::{format_number, table};
 use crate::senders::{Senders, p99_ms};
@@ -32,51 +33,51 @@ pub(crate) struct Options {
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let (place, mut senders) = (turns::server_temp_dir(dir)?, Senders::new()?);
-    let mut server = Kind::ThreeNodes.start(place.path(), options.base_port)?;
+    let (temp_dir, mut senders) = (turns::server_temp_dir(dir)?, Senders::new()?);
+    let mut server = Kind::ThreeNodes.start(temp_dir.path(), options.base_port)?;
     server.restart(false)?;
-    let all = options.megabytes << 20;
-    let first = all / REBUILD_LOADED_SHARE;
+    let total_bytes = options.megabytes << 20;
+    let loaded_bytes = total_bytes / REBUILD_LOADED_DIVISOR;
 
-    senders.fill(&server, first)?;
+    senders.fill(&server, loaded_bytes)?;
     server.settle()?;
-    let (mut before, mut meanwhile, started) = (Vec::new(), Vec::new(), Instant::now());
-    while started.elapsed() < REBUILD_WATCH {
+    let (mut before, mut during_rebuild, started) = (Vec::new(), Vec::new(), Instant::now());
+    while started.elapsed() < REBUILD_BASELINE_DURATION {
         before.extend(senders.send(&server, u64::MAX)?);
     }
-    let loaded = rebuild(&mut server, |server| {
-        meanwhile.extend(senders.send(server, u64::MAX)?);
+    let loaded_duration = rebuild(&mut server, |server| {
+        during_rebuild.extend(senders.send(server, u64::MAX)?);
         Ok(())
     })?;
 
-    senders.fill(&server, all - first)?;
+    senders.fill(&server, total_bytes - loaded_bytes)?;
     server.settle()?;
-    let disk = disk::written_per_second(place.path(), all)?;
-    let idle = rebuild(&mut server, |_| {
-        sleep(REBUILD_IDLE_LOOK_EVERY);
+    let disk_rate = disk::written_per_second(temp_dir.path(), total_bytes)?;
+    let idle_duration = rebuild(&mut server, |_| {
+        sleep(REBUILD_IDLE_POLL_INTERVAL);
         Ok(())
     })?;
     senders.ensure_no_mail_lost(&server)?;
     server.stop()?;
 
     #[expect(clippy::cast_precision_loss, reason = "a number of octets")]
-    let row = |clients: &str, octets: u64, took: Duration, waits: &[f64], goal: &str| {
+    let row = |clients: &str, octets: u64, took: Duration, latencies: &[f64], goal: &str| {
         let rate = octets as f64 / took.as_secs_f64();
-        let figures = [took.as_secs_f64(), rate / 1e6, disk / 1e6, ratio(rate, disk)];
+        let figures = [took.as_secs_f64(), rate / 1e6, disk_rate / 1e6, ratio(rate, disk_rate)];
         let mut row = vec![clients.to_owned(), (octets >> 20).to_string()];
-        row.extend(figures.iter().chain(waits).copied().map(format_number));
+        row.extend(figures.iter().chain(latencies).copied().map(format_number));
         row.resize(HEADER.len() - 1, String::new());
         row.push(goal.to_owned());
         row
     };
-    let (before, meanwhile) = (p99_ms(&mut before), p99_ms(&mut meanwhile));
+    let (before, during_rebuild) = (p99_ms(&mut before), p99_ms(&mut during_rebuild));
     let rows = [
-        row("none", all, idle, &[], "≥ 0.5 × disk"),
+        row("none", total_bytes, idle_duration, &[], "≥ 0.5 × disk"),
         row(
             "busy",
-            first,
-            loaded,
-            &[before, meanwhile, ratio(meanwhile, before)],
+            loaded_bytes,
+            loaded_duration,
+            &[before, during_rebuild, ratio(during_rebuild, before)],
             "≤ 2 × before",
         ),
     ];
@@ -99,16 +100,16 @@ const HEADER: [&str; 10] = [
 ];
 
 /// Destroys a shelf and calls `on_poll` repeatedly until all its replicas are back. Returns the elapsed time.
-fn rebuild(server: &mut Server, mut meanwhile: impl FnMut(&Server) -> anyhow::Result<()>) -> anyhow::Result<Duration> {
+fn rebuild(server: &mut Server, mut on_poll: impl FnMut(&Server) -> anyhow::Result<()>) -> anyhow::Result<Duration> {
     server.destroy_shelf()?;
     eprintln!("{}: a shelf is lost", server.name);
     let started = Instant::now();
     while !server.is_fully_replicated()? {
         ensure!(
-            started.elapsed() < REBUILD_WITHIN,
+            started.elapsed() < REBUILD_TIMEOUT,
             "timed out waiting for the groups to regain all replicas"
         );
-        meanwhile(server)?;
+        on_poll(server)?;
     }
     Ok(started.elapsed())
 }

@@ -27,7 +27,7 @@ pub(crate) struct Results {
     pub(crate) cells: Vec<Cell>,
     /// The counted unit, such as messages or commands.
     pub(crate) unit: &'static str,
-    pub(crate) shown: SpeedFormat,
+    pub(crate) speed_format: SpeedFormat,
     pub(crate) turns: Vec<Turn>,
     pub(crate) rounds: usize,
 }
@@ -44,7 +44,7 @@ impl Results {
             self.speed_unit(),
             turn.server_cpu * 1e6,
             turn.other_cores,
-            turn.disk,
+            turn.disk_syncs_per_second,
         );
         self.turns.push(turn);
     }
@@ -62,30 +62,30 @@ impl Results {
             cpu::cores(),
             self.rounds
         )?;
-        writeln!(out, "{}\n", self.speeds(servers))?;
-        writeln!(out, "{}\n", self.costs(servers))?;
-        if servers.iter().any(|server| server.is_second) {
+        writeln!(out, "{}\n", self.speed_table(servers))?;
+        writeln!(out, "{}\n", self.cost_table(servers))?;
+        if servers.iter().any(|server| server.is_second_build) {
             writeln!(
                 out,
                 "This build divided by the second build: median (lowest to highest round).\n"
             )?;
-            writeln!(out, "{}\n", self.builds(servers))?;
+            writeln!(out, "{}\n", self.build_comparison_table(servers))?;
         }
         out.flush()
     }
 
     /// Returns the median of `metric` over a server's turns at a cell.
-    pub(crate) fn median_of_turns(&self, cell: usize, server: usize, of: impl Fn(&Turn) -> f64) -> f64 {
+    pub(crate) fn median_of_turns(&self, cell: usize, server: usize, metric: impl Fn(&Turn) -> f64) -> f64 {
         let turns = self
             .turns
             .iter()
             .filter(|turn| turn.cell == cell && turn.server == server);
-        median(turns.map(of))
+        median(turns.map(metric))
     }
 
     /// Returns the median over the rounds of a server's speed relative to the first server.
     fn relative_speed(&self, cell: usize, server: usize) -> f64 {
-        let (server, other) = match self.shown {
+        let (server, other) = match self.speed_format {
             SpeedFormat::Rate => (server, 0),
             SpeedFormat::Time => (0, server),
         };
@@ -93,11 +93,11 @@ impl Results {
     }
 
     /// A figure of `server` divided by that of `other`, for each round in which both have one. Ascending.
-    fn ratios(&self, cell: usize, server: usize, other: usize, of: fn(&Turn) -> f64) -> Vec<f64> {
+    fn ratios(&self, cell: usize, server: usize, other: usize, metric: fn(&Turn) -> f64) -> Vec<f64> {
         let figure = |server, round| {
             let mut turns = self.turns.iter();
             let found = turns.find(|turn| turn.cell == cell && turn.server == server && turn.round == round);
-            found.map_or(0.0, of)
+            found.map_or(0.0, metric)
         };
         let of_round = |round| ratio(figure(server, round), figure(other, round));
         let mut ratios: Vec<f64> = (1..=self.rounds).map(of_round).filter(|ratio| *ratio > 0.0).collect();
@@ -107,22 +107,26 @@ impl Results {
 
     /// Rate and CPU of a server divided by those of the next one, which runs the second build.
     fn ratios_to_second_build(&self, cell: usize, server: usize) -> [String; 2] {
-        let shown = |of| {
+        let format_ratio = |of| {
             let ratios = self.ratios(cell, server, server + 1, of);
             match ratios.first().zip(ratios.last()) {
                 Some((low, high)) => format!("{:.2} ({low:.2} to {high:.2})", median(ratios.iter().copied())),
                 None => "–".to_owned(),
             }
         };
-        [shown(|turn| turn.rate), shown(|turn| turn.server_cpu)]
+        [format_ratio(|turn| turn.rate), format_ratio(|turn| turn.server_cpu)]
     }
 
-    fn builds(&self, servers: &[Server]) -> Table {
-        let mut header = self.head();
+    fn build_comparison_table(&self, servers: &[Server]) -> Table {
+        let mut header = self.key_headings();
         header.extend(["server".to_owned(), "× rate".to_owned(), format!("× CPU/{}", self.unit)]);
         let mut rows = Vec::new();
         for cell in self.measured_cells() {
-            for (at, pair) in servers.windows(2).enumerate().filter(|(_, pair)| pair[1].is_second) {
+            for (at, pair) in servers
+                .windows(2)
+                .enumerate()
+                .filter(|(_, pair)| pair[1].is_second_build)
+            {
                 let mut row = self.cells[cell].keys.clone();
                 row.push(pair[0].name.clone());
                 row.extend(self.ratios_to_second_build(cell, at));
@@ -132,19 +136,19 @@ impl Results {
         table(header, rows.into_iter())
     }
 
-    fn of_cell(&self, cell: usize, of: impl Fn(&Turn) -> f64) -> f64 {
-        median(self.turns.iter().filter(|turn| turn.cell == cell).map(of))
+    fn median_of_cell(&self, cell: usize, metric: impl Fn(&Turn) -> f64) -> f64 {
+        median(self.turns.iter().filter(|turn| turn.cell == cell).map(metric))
     }
 
     fn speed(&self, rate: f64) -> String {
-        match self.shown {
+        match self.speed_format {
             SpeedFormat::Rate => format_number(rate),
             SpeedFormat::Time => format_number(ratio(1e3, rate)),
         }
     }
 
     fn speed_unit(&self) -> String {
-        match self.shown {
+        match self.speed_format {
             SpeedFormat::Rate => format!("{}/s", self.unit),
             SpeedFormat::Time => "ms".to_owned(),
         }
@@ -155,12 +159,12 @@ impl Results {
         (0..self.cells.len()).filter(|cell| self.turns.iter().any(|turn| turn.cell == *cell))
     }
 
-    fn head(&self) -> Vec<String> {
+    fn key_headings(&self) -> Vec<String> {
         self.headings.iter().map(|head| (*head).to_owned()).collect()
     }
 
-    fn speeds(&self, servers: &[Server]) -> Table {
-        let mut header = self.head();
+    fn speed_table(&self, servers: &[Server]) -> Table {
+        let mut header = self.key_headings();
         header.push("disk appends/s".to_owned());
         for (at, server) in servers.iter().enumerate() {
             header.push(format!("{} {}", server.name, self.speed_unit()));
@@ -169,14 +173,20 @@ impl Results {
         header.push("goal".to_owned());
         let row = |cell: usize| {
             let mut row = self.cells[cell].keys.clone();
-            row.push(format_number(self.of_cell(cell, |turn| turn.disk)));
+            row.push(format_number(
+                self.median_of_cell(cell, |turn| turn.disk_syncs_per_second),
+            ));
             for server in 0..servers.len() {
                 let rate = self.median_of_turns(cell, server, |turn| turn.rate);
-                let is_there = rate > 0.0;
-                row.push(if is_there { self.speed(rate) } else { "–".to_owned() });
+                let is_measured = rate > 0.0;
+                row.push(if is_measured {
+                    self.speed(rate)
+                } else {
+                    "–".to_owned()
+                });
                 let times = self.relative_speed(cell, server);
                 row.extend((server > 0).then(|| {
-                    if is_there {
+                    if is_measured {
                         format!("{times:.2}")
                     } else {
                         "–".to_owned()
@@ -189,8 +199,8 @@ impl Results {
         table(header, self.measured_cells().map(row))
     }
 
-    fn costs(&self, servers: &[Server]) -> Table {
-        let mut header = self.head();
+    fn cost_table(&self, servers: &[Server]) -> Table {
+        let mut header = self.key_headings();
         for server in servers {
             header.push(format!("{} CPU µs/{}", server.name, self.unit));
             header.push("wait p50 / p99 ms".to_owned());
@@ -199,20 +209,21 @@ impl Results {
         let row = |cell: usize| {
             let mut row = self.cells[cell].keys.clone();
             for server in 0..servers.len() {
-                let middle = |of: fn(&Turn) -> f64| format_number(self.median_of_turns(cell, server, of));
+                let format_median =
+                    |metric: fn(&Turn) -> f64| format_number(self.median_of_turns(cell, server, metric));
                 let (p50, p99) = (
-                    middle(|turn| turn.latency_p50 * 1e3),
-                    middle(|turn| turn.wait_p99 * 1e3),
+                    format_median(|turn| turn.latency_p50 * 1e3),
+                    format_median(|turn| turn.latency_p99 * 1e3),
                 );
                 if self.turns.iter().any(|turn| turn.cell == cell && turn.server == server) {
-                    row.push(middle(|turn| turn.server_cpu * 1e6));
+                    row.push(format_median(|turn| turn.server_cpu * 1e6));
                     row.push(format!("{p50} / {p99}"));
                 } else {
                     row.extend(["–".to_owned(), "–".to_owned()]);
                 }
             }
-            row.push(format_number(self.of_cell(cell, |turn| turn.load_cpu * 1e6)));
-            row.push(format!("{:.2}", self.of_cell(cell, |turn| turn.other_cores)));
+            row.push(format_number(self.median_of_cell(cell, |turn| turn.load_cpu * 1e6)));
+            row.push(format!("{:.2}", self.median_of_cell(cell, |turn| turn.other_cores)));
             row
         };
         table(header, self.measured_cells().map(row))
@@ -257,18 +268,18 @@ mod tests {
             operations: 1,
             rate,
             latency_p50: 0.0,
-            wait_p99: 0.0,
+            latency_p99: 0.0,
             server_cpu: 1.0 / rate,
             load_cpu: 0.0,
             other_cores: 0.0,
-            disk: 0.0,
+            disk_syncs_per_second: 0.0,
         };
         Results {
             title: "x",
             headings: vec!["work"],
             cells: vec![Cell::new(["a"], "")],
             unit: "msg",
-            shown: SpeedFormat::Rate,
+            speed_format: SpeedFormat::Rate,
             turns: vec![turn(0, 1, 10.0), turn(1, 1, 20.0), turn(0, 2, 10.0), turn(1, 2, 40.0)],
             rounds: 2,
         }
@@ -285,9 +296,9 @@ mod tests {
 
     #[test]
     fn time_ratios_are_inverted() {
-        let mut findings = two_rounds();
-        assert!((findings.relative_speed(0, 1) - 3.0).abs() < 1e-9);
-        findings.shown = SpeedFormat::Time;
-        assert!((findings.relative_speed(0, 1) - 0.375).abs() < 1e-9);
+        let mut results = two_rounds();
+        assert!((results.relative_speed(0, 1) - 3.0).abs() < 1e-9);
+        results.speed_format = SpeedFormat::Time;
+        assert!((results.relative_speed(0, 1) - 0.375).abs() < 1e-9);
     }
 }

@@ -15,13 +15,14 @@ use tokio::runtime::Runtime;
 
 use crate::imap::{self, Client, ConnectMode};
 use crate::limits::{
-    ACCOUNTS, FILL_CLIENTS, FILL_WITHIN, RESTART_LOOK_EVERY, RESTART_MESSAGES_MAX, SHORT_MESSAGE_BYTES, START_WITHIN,
+    ACCOUNTS, FILL_CLIENTS, FILL_TIMEOUT, RESTART_MESSAGES_MAX, RESTART_POLL_INTERVAL, SHORT_MESSAGE_BYTES,
+    START_TIMEOUT,
 };
 use crate::lmtp::{self, Recipients, Workload};
 use crate::memory;
 use crate::message::MessageGenerator;
 use crate::report::table;
-use crate::server::{Halt, Server};
+use crate::server::{Server, StopMode};
 use crate::turns::{self, Kind};
 
 #[derive(clap::Args)]
@@ -37,57 +38,60 @@ pub(crate) struct Options {
 
 /// The timings of one start, in seconds since launch.
 struct Start {
-    after: &'static str,
-    selected: f64,
-    delivered: f64,
+    shutdown_label: &'static str,
+    seconds_until_select: f64,
+    seconds_until_delivery: f64,
     /// The node's CPU seconds until the delivery. `rss` is its memory at that time.
     cpu: f64,
     rss: u64,
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let (place, runtime) = (turns::server_temp_dir(dir)?, turns::runtime()?);
-    let mut server = Kind::OneNode.start(place.path(), options.base_port)?;
+    let (temp_dir, runtime) = (turns::server_temp_dir(dir)?, turns::runtime()?);
+    let mut server = Kind::OneNode.start(temp_dir.path(), options.base_port)?;
     server.restart(false)?;
     let numbers = Arc::default();
-    let work = Workload {
+    let workload = Workload {
         connections: FILL_CLIENTS,
         recipients: Recipients::Accounts(ACCOUNTS),
-        stock: Arc::new(MessageGenerator::new(SHORT_MESSAGE_BYTES)),
-        duration: FILL_WITHIN,
+        generator: Arc::new(MessageGenerator::new(SHORT_MESSAGE_BYTES)),
+        duration: FILL_TIMEOUT,
         messages_max: options.messages / ACCOUNTS as u64,
     };
-    let load = runtime.block_on(lmtp::deliver(&server.lmtp, &work, &numbers))?;
+    let load = runtime.block_on(lmtp::deliver(&server.lmtp, &workload, &numbers))?;
     eprintln!(
         "{} messages were delivered in {:.1} s",
         load.operations,
         load.elapsed.as_secs_f64()
     );
-    let found = runtime.block_on(imap::count_inboxes(&server))?;
+    let stored = runtime.block_on(imap::count_inboxes(&server))?;
     ensure!(
-        found == load.operations as u64,
-        "{} messages were acknowledged, but the inboxes hold {found}",
+        stored == load.operations as u64,
+        "{} messages were acknowledged, but the inboxes hold {stored}",
         load.operations
     );
     server.settle()?;
     let mut starts = Vec::new();
-    for (halt, after) in [(Halt::InOrder, "a stop in order"), (Halt::Killed, "SIGKILL under load")] {
-        if halt == Halt::Killed {
+    for (halt, after) in [
+        (StopMode::Graceful, "a stop in order"),
+        (StopMode::Killed, "SIGKILL under load"),
+    ] {
+        if halt == StopMode::Killed {
             // Write data that is only in the log.
-            let work = Workload {
+            let workload = Workload {
                 duration: Duration::from_secs(2),
                 messages_max: u64::MAX,
                 recipients: Recipients::Accounts(1),
-                ..work.clone()
+                ..workload.clone()
             };
-            runtime.block_on(lmtp::deliver(&server.lmtp, &work, &numbers))?;
+            runtime.block_on(lmtp::deliver(&server.lmtp, &workload, &numbers))?;
         }
         server.halt(halt)?;
         server.evict_from_page_cache()?;
         starts.push(start(&runtime, &mut server, after)?);
     }
     server.stop()?;
-    print(found, &starts);
+    print(stored, &starts);
     Ok(())
 }
 
@@ -99,26 +103,26 @@ fn start(runtime: &Runtime, server: &mut Server, after: &'static str) -> anyhow:
     retry_until_success(runtime, started, async || deliver_to_all(server).await)?;
     let delivered = started.elapsed();
     let start = Start {
-        after,
-        selected: selected.as_secs_f64(),
-        delivered: delivered.as_secs_f64(),
+        shutdown_label: after,
+        seconds_until_select: selected.as_secs_f64(),
+        seconds_until_delivery: delivered.as_secs_f64(),
         cpu: server.cpu()?.as_secs_f64(),
         rss: memory::of_trees(server.roots())?.rss,
     };
-    eprintln!("after {after}: served after {:.2} s", start.delivered);
+    eprintln!("after {after}: served after {:.2} s", start.seconds_until_delivery);
     Ok(start)
 }
 
 fn retry_until_success(
     runtime: &Runtime,
     started: Instant,
-    try_it: impl AsyncFn() -> anyhow::Result<()>,
+    attempt: impl AsyncFn() -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
-    while let Err(error) = runtime.block_on(try_it()) {
-        if started.elapsed() > START_WITHIN {
+    while let Err(error) = runtime.block_on(attempt()) {
+        if started.elapsed() > START_TIMEOUT {
             bail!(error.context("timed out waiting for the node to serve"));
         }
-        sleep(RESTART_LOOK_EVERY);
+        sleep(RESTART_POLL_INTERVAL);
     }
     Ok(())
 }
@@ -131,14 +135,14 @@ async fn select(server: &Server) -> anyhow::Result<()> {
 }
 
 async fn deliver_to_all(server: &Server) -> anyhow::Result<()> {
-    let work = Workload {
+    let workload = Workload {
         connections: 1,
         recipients: Recipients::Accounts(ACCOUNTS),
-        stock: Arc::new(MessageGenerator::new(SHORT_MESSAGE_BYTES)),
-        duration: START_WITHIN,
+        generator: Arc::new(MessageGenerator::new(SHORT_MESSAGE_BYTES)),
+        duration: START_TIMEOUT,
         messages_max: 1,
     };
-    let delivered = lmtp::deliver(&server.lmtp, &work, &Arc::default()).await;
+    let delivered = lmtp::deliver(&server.lmtp, &workload, &Arc::default()).await;
     delivered.context("deliver to everybody").map(drop)
 }
 
@@ -154,9 +158,9 @@ fn print(messages: u64, starts: &[Start]) {
     ];
     let row = |start: &Start| {
         vec![
-            start.after.to_owned(),
-            format!("{:.2}", start.selected),
-            format!("{:.2}", start.delivered),
+            start.shutdown_label.to_owned(),
+            format!("{:.2}", start.seconds_until_select),
+            format!("{:.2}", start.seconds_until_delivery),
             format!("{:.2}", start.cpu),
             (start.rss >> 20).to_string(),
             "≤ 5 s".to_owned(),

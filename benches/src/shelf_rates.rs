@@ -33,25 +33,25 @@ pub(crate) struct Options {
 /// One turn of a number of writers.
 struct Turn {
     writers: usize,
-    disk: f64,
+    disk_syncs_per_second: f64,
     appends_per_second: f64,
     syncs_per_second: f64,
-    wait_p50: f64,
-    wait_p99: f64,
+    latency_p50: f64,
+    latency_p99: f64,
     cpu_per_append: f64,
 }
 
 /// A replica and its next log index.
 struct Log {
     store: ReplicaStore,
-    next: Mutex<u64>,
+    next_index: Mutex<u64>,
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     disk::ensure_disk(dir)?;
-    let place = tempfile::Builder::new().prefix("holdfast-bench-").tempdir_in(dir);
-    let place = place.with_context(|| format!("make a directory in {}", dir.display()))?;
-    let shelf = open(place.path())?;
+    let temp_dir = tempfile::Builder::new().prefix("holdfast-bench-").tempdir_in(dir);
+    let temp_dir = temp_dir.with_context(|| format!("make a directory in {}", dir.display()))?;
+    let shelf = open(temp_dir.path())?;
     let logs = logs(&shelf)?;
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
@@ -60,7 +60,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let mut turns = Vec::new();
     for round in 0..=options.rounds {
         for writers in WRITERS {
-            let disk = disk::synced_appends_per_second(place.path())?;
+            let disk = disk::synced_appends_per_second(temp_dir.path())?;
             let turn = runtime.block_on(turn(&shelf, &logs, writers, Duration::from_secs(options.seconds), disk))?;
             // The first round is a warm-up: it creates files and fills caches.
             if round > 0 {
@@ -76,8 +76,8 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn open(place: &Path) -> anyhow::Result<Shelf> {
-    let (dir, state_dir) = (place.join("shelf"), place.join("state"));
+fn open(temp_dir: &Path) -> anyhow::Result<Shelf> {
+    let (dir, state_dir) = (temp_dir.join("shelf"), temp_dir.join("state"));
     for dir in [&dir, &state_dir] {
         std::fs::create_dir(dir).with_context(|| format!("make {}", dir.display()))?;
     }
@@ -108,12 +108,15 @@ fn logs(shelf: &Shelf) -> anyhow::Result<Vec<Arc<Log>>> {
     let log = |id: u32| {
         let store = shelf.create_replica(ReplicaId(id.into()), GroupId(id))?;
         let next = Mutex::new(1);
-        Ok(Arc::new(Log { store, next }))
+        Ok(Arc::new(Log {
+            store,
+            next_index: next,
+        }))
     };
     (1..=REPLICAS).map(log).collect()
 }
 
-async fn turn(shelf: &Shelf, logs: &[Arc<Log>], writers: usize, wanted: Duration, disk: f64) -> anyhow::Result<Turn> {
+async fn turn(shelf: &Shelf, logs: &[Arc<Log>], writers: usize, duration: Duration, disk: f64) -> anyhow::Result<Turn> {
     let mut bytes = vec![0; HEAD_BYTES + BLOB_BYTES];
     rand::rng().fill_bytes(&mut bytes);
     let mut head = Bytes::from(bytes);
@@ -122,40 +125,43 @@ async fn turn(shelf: &Shelf, logs: &[Arc<Log>], writers: usize, wanted: Duration
     let mut tasks = JoinSet::new();
     for writer in 0..writers {
         let log = logs[writer % logs.len()].clone();
-        tasks.spawn(write(log, head.clone(), blob.clone(), started + wanted));
+        tasks.spawn(write(log, head.clone(), blob.clone(), started + duration));
     }
-    let mut waits = Vec::new();
+    let mut latencies = Vec::new();
     while let Some(ended) = tasks.join_next().await {
-        waits.extend(ended.context("a writer task failed")??);
+        latencies.extend(ended.context("a writer task failed")??);
     }
-    let (took, used) = (
+    let (took, cpu_used) = (
         started.elapsed().as_secs_f64(),
         cpu::of_self()?.saturating_sub(cpu_before),
     );
     // Batches are numbered, and here a writer waits for every batch, so each batch is one sync.
     let syncs = shelf.high_water() - syncs_before;
-    waits.sort_by(f64::total_cmp);
+    latencies.sort_by(f64::total_cmp);
     #[expect(clippy::cast_precision_loss, reason = "numbers of one turn")]
-    let (appends, syncs) = (waits.len() as f64, syncs as f64);
+    let (appends, syncs) = (latencies.len() as f64, syncs as f64);
     Ok(Turn {
         writers,
-        disk,
+        disk_syncs_per_second: disk,
         appends_per_second: appends / took,
         syncs_per_second: syncs / took,
-        wait_p50: quantile(&waits, 0.5),
-        wait_p99: quantile(&waits, 0.99),
-        cpu_per_append: ratio(used.as_secs_f64(), appends),
+        latency_p50: quantile(&latencies, 0.5),
+        latency_p99: quantile(&latencies, 0.99),
+        cpu_per_append: ratio(cpu_used.as_secs_f64(), appends),
     })
 }
 
 /// Appends one entry after the other, each when the one before is durable. Returns how long each took, in seconds.
-async fn write(log: Arc<Log>, head: Bytes, blob: Bytes, until: Instant) -> anyhow::Result<Vec<f64>> {
-    let mut waits = Vec::new();
-    while Instant::now() < until {
+async fn write(log: Arc<Log>, head: Bytes, blob: Bytes, deadline: Instant) -> anyhow::Result<Vec<f64>> {
+    let mut latencies = Vec::new();
+    while Instant::now() < deadline {
         let started = Instant::now();
         let (sender, receiver) = oneshot::channel();
         {
-            let mut next = log.next.lock().map_err(|_| anyhow::anyhow!("a writer panicked"))?;
+            let mut next = log
+                .next_index
+                .lock()
+                .map_err(|_| anyhow::anyhow!("a writer panicked"))?;
             let entry = LogEntry::new(LogIndex(*next), head.clone(), Some(blob.clone()));
             *next += 1;
             // The writer awaits the receiver below, so the send cannot fail.
@@ -163,9 +169,9 @@ async fn write(log: Arc<Log>, head: Bytes, blob: Bytes, until: Instant) -> anyho
             log.store.append(vec![entry], done);
         }
         receiver.await.context("the committer dropped an append")??;
-        waits.push(started.elapsed().as_secs_f64());
+        latencies.push(started.elapsed().as_secs_f64());
     }
-    Ok(waits)
+    Ok(latencies)
 }
 
 fn print(turns: &[Turn], rounds: usize) {
@@ -179,22 +185,23 @@ fn print(turns: &[Turn], rounds: usize) {
         "CPU µs/append",
     ];
     let row = |writers: usize| {
-        let of = |of: fn(&Turn) -> f64| median(turns.iter().filter(|turn| turn.writers == writers).map(of));
+        let median_of =
+            |median_of: fn(&Turn) -> f64| median(turns.iter().filter(|turn| turn.writers == writers).map(median_of));
         vec![
             writers.to_string(),
-            format!("{:.0}", of(|turn| turn.disk)),
-            format!("{:.0}", of(|turn| turn.appends_per_second)),
-            format!("{:.0}", of(|turn| turn.syncs_per_second)),
+            format!("{:.0}", median_of(|turn| turn.disk_syncs_per_second)),
+            format!("{:.0}", median_of(|turn| turn.appends_per_second)),
+            format!("{:.0}", median_of(|turn| turn.syncs_per_second)),
             format!(
                 "{:.1}",
-                of(|turn| ratio(turn.appends_per_second, turn.syncs_per_second))
+                median_of(|turn| ratio(turn.appends_per_second, turn.syncs_per_second))
             ),
             format!(
                 "{:.2} / {:.2}",
-                of(|turn| turn.wait_p50 * 1e3),
-                of(|turn| turn.wait_p99 * 1e3)
+                median_of(|turn| turn.latency_p50 * 1e3),
+                median_of(|turn| turn.latency_p99 * 1e3)
             ),
-            format!("{:.1}", of(|turn| turn.cpu_per_append * 1e6)),
+            format!("{:.1}", median_of(|turn| turn.cpu_per_append * 1e6)),
         ]
     };
     println!(

@@ -16,8 +16,8 @@ impl SmallDisk {
     ///
     /// # Errors
     /// When this process is not root, or the system has no loop devices.
-    pub(crate) fn mount(image: &Path, megabytes: u64, at: &Path) -> anyhow::Result<Self> {
-        fs::create_dir_all(at).with_context(|| format!("make {}", at.display()))?;
+    pub(crate) fn mount(image: &Path, megabytes: u64, mount_point: &Path) -> anyhow::Result<Self> {
+        fs::create_dir_all(mount_point).with_context(|| format!("make {}", mount_point.display()))?;
         run(Command::new("fallocate")
             .arg(format!("--length={megabytes}M"))
             .arg(image))?;
@@ -29,22 +29,22 @@ impl SmallDisk {
             "nodiscard,lazy_itable_init=0,lazy_journal_init=0",
             "-d",
         ];
-        run(Command::new("mkfs.ext4").args(options).arg(at).arg(image))?;
+        run(Command::new("mkfs.ext4").args(options).arg(mount_point).arg(image))?;
         // Avoid a second page cache, so that a sync costs the same as on the underlying disk.
         let device = run(Command::new("losetup")
             .args(["--find", "--show", "--direct-io=on"])
             .arg(image))?;
-        let mounted = run(Command::new("mount").arg(&device).arg(at)).map(|_| Self(at.to_owned()));
+        let mounted = run(Command::new("mount").arg(&device).arg(mount_point)).map(|_| Self(mount_point.to_owned()));
         // A device that is in use is detached when it is unmounted.
         run(Command::new("losetup").args(["--detach", &device]))?;
         mounted
     }
 
     /// Returns the disk usage in per cent.
-    pub(crate) fn percent(&self) -> anyhow::Result<u64> {
-        let found = statvfs(&self.0).with_context(|| format!("statvfs {}", self.0.display()))?;
-        let used = found.blocks() - found.blocks_free();
-        Ok(100 * used / (used + found.blocks_available()))
+    pub(crate) fn usage_percent(&self) -> anyhow::Result<u64> {
+        let stats = statvfs(&self.0).with_context(|| format!("statvfs {}", self.0.display()))?;
+        let used = stats.blocks() - stats.blocks_free();
+        Ok(100 * used / (used + stats.blocks_available()))
     }
 }
 
@@ -59,11 +59,11 @@ impl Drop for SmallDisk {
 /// Returns what the command has printed.
 fn run(command: &mut Command) -> anyhow::Result<String> {
     let output = command.output().with_context(|| format!("run {command:?}"))?;
-    let complaint = String::from_utf8_lossy(&output.stderr);
+    let stderr = String::from_utf8_lossy(&output.stderr);
     ensure!(
         output.status.success(),
         "{command:?}, which needs root: {}",
-        complaint.trim()
+        stderr.trim()
     );
     Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }

@@ -23,8 +23,8 @@ pub(crate) fn quantile(sorted: &[f64], share: f64) -> f64 {
         clippy::cast_precision_loss,
         reason = "a place in a list, clamped to it"
     )]
-    let place = (last as f64 * share).round() as usize;
-    sorted[place.min(last)]
+    let index = (last as f64 * share).round() as usize;
+    sorted[index.min(last)]
 }
 
 /// Returns `numerator / denominator`, or 0 if the denominator is zero.
@@ -49,9 +49,9 @@ mod tests {
 
     #[test]
     fn quantiles_are_not_interpolated() {
-        let seen = [1.0, 2.0, 3.0, 4.0, 100.0];
-        assert!((quantile(&seen, 0.5) - 3.0).abs() < 1e-9);
-        assert!((quantile(&seen, 0.99) - 100.0).abs() < 1e-9);
+        let samples = [1.0, 2.0, 3.0, 4.0, 100.0];
+        assert!((quantile(&samples, 0.5) - 3.0).abs() < 1e-9);
+        assert!((quantile(&samples, 0.99) - 100.0).abs() < 1e-9);
         assert!(quantile(&[], 0.5).abs() < 1e-9);
     }
 }

@@ -73,35 +73,35 @@ pub(crate) enum Kind {
 }
 
 impl Kind {
-    pub(crate) fn start(self, place: &Path, base_port: u16) -> anyhow::Result<Server> {
-        self.start_with(GROUPS, place, base_port)
+    pub(crate) fn start(self, dir: &Path, base_port: u16) -> anyhow::Result<Server> {
+        self.start_with(GROUPS, dir, base_port)
     }
 
     /// Starts the server with this number of mail groups, if it has groups.
-    pub(crate) fn start_with(self, groups: u16, place: &Path, base_port: u16) -> anyhow::Result<Server> {
-        self.start_build(&Build::own()?, groups, place, base_port)
+    pub(crate) fn start_with(self, groups: u16, dir: &Path, base_port: u16) -> anyhow::Result<Server> {
+        self.start_build(&Build::under_test()?, groups, dir, base_port)
     }
 
-    fn start_in_memory(self, place: &Path, base_port: u16) -> anyhow::Result<Server> {
-        let mut server = self.start(place, base_port)?;
+    fn start_in_memory(self, dir: &Path, base_port: u16) -> anyhow::Result<Server> {
+        let mut server = self.start(dir, base_port)?;
         server.name += " in memory";
         Ok(server)
     }
 
-    fn start_build(self, build: &Build, groups: u16, place: &Path, base_port: u16) -> anyhow::Result<Server> {
-        let (nodes, shelves, at) = match self {
-            Self::Dovecot => return Server::dovecot(&place.join("dovecot")),
+    fn start_build(self, build: &Build, groups: u16, dir: &Path, base_port: u16) -> anyhow::Result<Server> {
+        let (nodes, shelves, cluster_index) = match self {
+            Self::Dovecot => return Server::dovecot(&dir.join("dovecot")),
             Self::OneNode => (1, 1, 0),
             Self::ThreeShelves => (1, 3, 1),
             Self::ThreeNodes => (3, 1, 2),
         };
-        let shape = Topology {
+        let topology = Topology {
             nodes,
             shelves,
             groups,
-            base_port: base_port + at * PORTS_PER_CLUSTER,
+            base_port: base_port + cluster_index * PORTS_PER_CLUSTER,
         };
-        Server::holdfast(&place.join(format!("holdfast{nodes}x{shelves}")), shape, build)
+        Server::holdfast(&dir.join(format!("holdfast{nodes}x{shelves}")), topology, build)
     }
 }
 
@@ -145,7 +145,7 @@ pub(crate) struct Turn {
     pub(crate) rate: f64,
     /// Median and 99th percentile of the latency, in seconds.
     pub(crate) latency_p50: f64,
-    pub(crate) wait_p99: f64,
+    pub(crate) latency_p99: f64,
     /// Server CPU seconds per operation, counted until the server settled.
     pub(crate) server_cpu: f64,
     /// Load generator CPU seconds per operation.
@@ -153,7 +153,7 @@ pub(crate) struct Turn {
     /// Other CPU usage during the turn, in cores: other programs and the kernel's own work.
     pub(crate) other_cores: f64,
     /// The disk's small synced appends per second, measured just before.
-    pub(crate) disk: f64,
+    pub(crate) disk_syncs_per_second: f64,
 }
 
 /// Identifies a turn.
@@ -168,9 +168,9 @@ pub(crate) struct TurnId {
 pub(crate) struct Bench {
     pub(crate) servers: Vec<Server>,
     pub(crate) runtime: Runtime,
-    place: TempDir,
+    temp_dir: TempDir,
     /// The directory of the clusters that `--floor` adds.
-    memory: Option<TempDir>,
+    memory_dir: Option<TempDir>,
 }
 
 impl Rounds {
@@ -183,7 +183,7 @@ impl Rounds {
 impl Bench {
     /// Starts the servers below `dir`, Dovecot first.
     pub(crate) fn start(dir: &Path, options: &TurnOptions) -> anyhow::Result<Self> {
-        let place = server_temp_dir(dir)?;
+        let temp_dir = server_temp_dir(dir)?;
         let mut kinds = options.servers.clone();
         kinds.sort_unstable();
         kinds.dedup();
@@ -197,14 +197,16 @@ impl Bench {
             .floor
             .then(|| TempDir::with_prefix_in("holdfast-bench-", "/dev/shm"));
         let memory = memory.transpose().context("make a directory in /dev/shm")?;
-        let (disk, other_port) = (place.path(), options.each.base_port + SECOND_BUILD_PORT_OFFSET);
+        let (disk_dir, other_port) = (temp_dir.path(), options.each.base_port + SECOND_BUILD_PORT_OFFSET);
         // A starting cluster mostly waits, so start all concurrently.
         let servers = thread::scope(|scope| {
             let mut starts = Vec::new();
             for kind in kinds {
-                starts.push(scope.spawn(move || kind.start(disk, options.each.base_port)));
+                starts.push(scope.spawn(move || kind.start(disk_dir, options.each.base_port)));
                 if let Some(build) = second.filter(|_| kind != Kind::Dovecot) {
-                    starts.push(scope.spawn(move || kind.start_build(build, GROUPS, &disk.join("second"), other_port)));
+                    starts.push(
+                        scope.spawn(move || kind.start_build(build, GROUPS, &disk_dir.join("second"), other_port)),
+                    );
                 }
                 // Three shelves are a floor themselves: that of three nodes without the network.
                 let has_floor = matches!(kind, Kind::OneNode | Kind::ThreeNodes);
@@ -217,18 +219,18 @@ impl Bench {
                 .map(|start| start.join().unwrap_or_else(|panic| resume_unwind(panic)));
             started.collect::<Vec<_>>()
         });
-        let mut bench = Self::of(servers.into_iter().collect::<anyhow::Result<_>>()?, place)?;
-        bench.memory = memory;
+        let mut bench = Self::from_servers(servers.into_iter().collect::<anyhow::Result<_>>()?, temp_dir)?;
+        bench.memory_dir = memory;
         Ok(bench)
     }
 
     /// Wraps servers that are already running below `temp_dir`.
-    pub(crate) fn of(servers: Vec<Server>, place: TempDir) -> anyhow::Result<Self> {
+    pub(crate) fn from_servers(servers: Vec<Server>, temp_dir: TempDir) -> anyhow::Result<Self> {
         Ok(Self {
             servers,
             runtime: runtime()?,
-            place,
-            memory: None,
+            temp_dir,
+            memory_dir: None,
         })
     }
 
@@ -240,20 +242,20 @@ impl Bench {
 
     /// Runs every server at every cell in each round. `turn` receives the desired duration, and returns `None` if the server does
     /// not support the work. A short, uncounted warm-up round creates mailboxes and connections and fills caches.
-    pub(crate) fn all_turns(
+    pub(crate) fn run_all_turns(
         &self,
-        findings: &mut Results,
-        wanted: Duration,
+        results: &mut Results,
+        duration: Duration,
         mut turn: impl FnMut(TurnId, Duration) -> anyhow::Result<Option<Turn>>,
     ) -> anyhow::Result<()> {
-        for round in 0..=findings.rounds {
-            for cell in 0..findings.cells.len() {
+        for round in 0..=results.rounds {
+            for cell in 0..results.cells.len() {
                 for server in self.order(round) {
-                    let which = TurnId { cell, server, round };
-                    let wanted = if round == 0 { WARM_UP } else { wanted };
-                    let turn = turn(which, wanted)?;
+                    let turn_id = TurnId { cell, server, round };
+                    let duration = if round == 0 { WARM_UP } else { duration };
+                    let turn = turn(turn_id, duration)?;
                     if let Some(turn) = turn.filter(|_| round > 0) {
-                        findings.add(turn, &self.servers);
+                        results.add(turn, &self.servers);
                     }
                 }
             }
@@ -264,45 +266,46 @@ impl Bench {
     /// Runs a workload on a server and measures its cost.
     pub(crate) fn turn(
         &self,
-        which: TurnId,
-        work: impl AsyncFnOnce(&Server) -> anyhow::Result<Load>,
+        turn_id: TurnId,
+        workload: impl AsyncFnOnce(&Server) -> anyhow::Result<Load>,
     ) -> anyhow::Result<Turn> {
-        let server = &self.servers[which.server];
-        let disk = disk::synced_appends_per_second(self.place.path())?;
+        let server = &self.servers[turn_id.server];
+        let disk = disk::synced_appends_per_second(self.temp_dir.path())?;
         let (started, server_before) = (Instant::now(), server.cpu()?);
-        let (own_before, machine_before) = (cpu::of_self()?, cpu::of_machine()?);
-        let load = self.runtime.block_on(work(server));
+        let (load_cpu_before, machine_before) = (cpu::of_self()?, cpu::of_machine()?);
+        let load = self.runtime.block_on(workload(server));
         let load = load.with_context(|| format!("run the workload on {}", server.name))?;
-        let own = cpu::of_self()?.saturating_sub(own_before);
-        let used = server.settle()?.saturating_sub(server_before);
+        let generator_cpu = cpu::of_self()?.saturating_sub(load_cpu_before);
+        let server_cpu_time = server.settle()?.saturating_sub(server_before);
         let machine = cpu::of_machine()?.saturating_sub(machine_before);
         #[expect(clippy::cast_precision_loss, reason = "a number of operations")]
         let operations = load.operations.max(1) as f64;
-        let mut waits = load.latencies;
-        waits.sort_by(f64::total_cmp);
+        let mut latencies = load.latencies;
+        latencies.sort_by(f64::total_cmp);
         Ok(Turn {
-            cell: which.cell,
-            server: which.server,
-            round: which.round,
+            cell: turn_id.cell,
+            server: turn_id.server,
+            round: turn_id.round,
             operations: load.operations,
             rate: ratio(operations, load.elapsed.as_secs_f64()),
-            latency_p50: quantile(&waits, 0.5),
-            wait_p99: quantile(&waits, 0.99),
-            server_cpu: used.as_secs_f64() / operations,
-            load_cpu: own.as_secs_f64() / operations,
-            other_cores: machine.saturating_sub(own + used).as_secs_f64() / started.elapsed().as_secs_f64(),
-            disk,
+            latency_p50: quantile(&latencies, 0.5),
+            latency_p99: quantile(&latencies, 0.99),
+            server_cpu: server_cpu_time.as_secs_f64() / operations,
+            load_cpu: generator_cpu.as_secs_f64() / operations,
+            other_cores: machine.saturating_sub(generator_cpu + server_cpu_time).as_secs_f64()
+                / started.elapsed().as_secs_f64(),
+            disk_syncs_per_second: disk,
         })
     }
 
     /// Checks that the INBOXes of each server hold as many messages in total as it has acknowledged.
     pub(crate) fn ensure_inboxes_hold(&self, acknowledged: &[usize]) -> anyhow::Result<()> {
         for (server, acknowledged) in self.servers.iter().zip(acknowledged) {
-            let found = self.runtime.block_on(imap::count_inboxes(server));
-            let found = found.with_context(|| format!("count the messages on {}", server.name))?;
+            let stored = self.runtime.block_on(imap::count_inboxes(server));
+            let stored = stored.with_context(|| format!("count the messages on {}", server.name))?;
             ensure!(
-                found == *acknowledged as u64,
-                "{} acknowledged {acknowledged} messages and has {found}",
+                stored == *acknowledged as u64,
+                "{} acknowledged {acknowledged} messages and has {stored}",
                 server.name
             );
         }
@@ -319,11 +322,11 @@ impl Bench {
 /// users.
 pub(crate) fn server_temp_dir(dir: &Path) -> anyhow::Result<TempDir> {
     disk::ensure_disk(dir)?;
-    let place = tempfile::Builder::new()
+    let temp_dir = tempfile::Builder::new()
         .prefix("holdfast-bench-")
         .permissions(std::os::unix::fs::PermissionsExt::from_mode(0o755))
         .tempdir_in(dir);
-    place.with_context(|| format!("make a directory in {}", dir.display()))
+    temp_dir.with_context(|| format!("make a directory in {}", dir.display()))
 }
 
 /// Creates the clients' runtime. It has one thread, which leaves the rest of the machine to the servers.

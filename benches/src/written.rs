@@ -14,13 +14,14 @@ use clap::builder::RangedU64ValueParser;
 use nix::sys::resource::{UsageWho, getrusage};
 
 use crate::limits::{
-    CONNECTIONS, LOOK_EVERY, MESSAGE_BYTES, WRITTEN_MEGABYTES_MAX, WRITTEN_QUIET, WRITTEN_SETTLE_WITHIN, WRITTEN_WITHIN,
+    CONNECTIONS, MESSAGE_BYTES, POLL_INTERVAL, WRITTEN_DELIVERY_TIMEOUT, WRITTEN_MEGABYTES_MAX, WRITTEN_QUIET_PERIOD,
+    WRITTEN_SETTLE_TIMEOUT,
 };
 use crate::lmtp::{self, Recipients, Workload};
 use crate::message::{Kind as Stuff, MessageGenerator};
 use crate::process_io;
 use crate::report::{format_number, table};
-use crate::server::{Halt, Server};
+use crate::server::{Server, StopMode};
 use crate::turns::{self, Kind};
 
 /// The unit in which the kernel reports the I/O of exited processes.
@@ -43,47 +44,49 @@ struct Measurement {
     replicas: u64,
     messages: usize,
     /// Octets written during delivery, and afterwards.
-    during: u64,
-    afterwards: u64,
+    bytes_during_delivery: u64,
+    bytes_after_delivery: u64,
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let place = turns::server_temp_dir(dir)?;
-    let mut found = Vec::new();
+    let temp_dir = turns::server_temp_dir(dir)?;
+    let mut measurements = Vec::new();
     for (kind, replicas) in [(Kind::OneNode, 1), (Kind::ThreeShelves, 3)] {
-        let mut server = kind.start(place.path(), options.base_port)?;
+        let mut server = kind.start(temp_dir.path(), options.base_port)?;
         for size in MESSAGE_BYTES.into_iter().rev() {
-            let one = measure(&mut server, size, replicas, options.megabytes << 20)?;
+            let measurement = measure(&mut server, size, replicas, options.megabytes << 20)?;
             eprintln!(
                 "{}, {size} bytes: {}",
-                one.server,
-                format_number(one.per_octet(one.during + one.afterwards))
+                measurement.server,
+                format_number(
+                    measurement.per_octet(measurement.bytes_during_delivery + measurement.bytes_after_delivery)
+                )
             );
-            found.push(one);
+            measurements.push(measurement);
         }
         server.stop()?;
     }
-    print(&found);
+    print(&measurements);
     Ok(())
 }
 
 fn measure(server: &mut Server, size: usize, replicas: u64, octets: u64) -> anyhow::Result<Measurement> {
     server.restart(false)?;
     wait_until_quiet(server)?;
-    let (ended_before, before) = (written_by_exited_children()?, written(server)?);
-    let work = Workload {
+    let (exited_children_before, before) = (written_by_exited_children()?, bytes_written(server)?);
+    let workload = Workload {
         connections: CONNECTIONS[2],
         recipients: Recipients::Accounts(1),
-        stock: Arc::new(MessageGenerator::of(Stuff::Incompressible, size)),
-        duration: WRITTEN_WITHIN,
+        generator: Arc::new(MessageGenerator::with_kind(Stuff::Incompressible, size)),
+        duration: WRITTEN_DELIVERY_TIMEOUT,
         messages_max: octets / size as u64,
     };
-    let load = turns::runtime()?.block_on(lmtp::deliver(&server.lmtp, &work, &Arc::default()))?;
+    let load = turns::runtime()?.block_on(lmtp::deliver(&server.lmtp, &workload, &Arc::default()))?;
     ensure!(load.operations > 0, "no message was delivered");
-    let during = written(server)? - before;
+    let during = bytes_written(server)? - before;
     wait_until_quiet(server)?;
-    server.halt(Halt::InOrder)?;
-    let by_first = (written_by_exited_children()? - ended_before).saturating_sub(before);
+    server.halt(StopMode::Graceful)?;
+    let written_by_first_run = (written_by_exited_children()? - exited_children_before).saturating_sub(before);
     server.restart(false)?;
     wait_until_quiet(server)?;
     Ok(Measurement {
@@ -91,15 +94,15 @@ fn measure(server: &mut Server, size: usize, replicas: u64, octets: u64) -> anyh
         size,
         replicas,
         messages: load.operations,
-        during,
-        afterwards: by_first.saturating_sub(during) + written(server)?,
+        bytes_during_delivery: during,
+        bytes_after_delivery: written_by_first_run.saturating_sub(during) + bytes_written(server)?,
     })
 }
 
 /// Octets that the processes of a server have written since they were started.
-fn written(server: &Server) -> anyhow::Result<u64> {
-    let of = |pid: &u32| anyhow::Ok(process_io::of(*pid)?.write_bytes);
-    server.roots().iter().map(of).sum()
+fn bytes_written(server: &Server) -> anyhow::Result<u64> {
+    let write_bytes_of = |pid: &u32| anyhow::Ok(process_io::of(*pid)?.write_bytes);
+    server.roots().iter().map(write_bytes_of).sum()
 }
 
 /// Octets written by all exited children of this process.
@@ -111,13 +114,13 @@ fn written_by_exited_children() -> anyhow::Result<u64> {
 
 /// Returns once a server has not written for a while.
 fn wait_until_quiet(server: &Server) -> anyhow::Result<()> {
-    let deadline = Instant::now() + WRITTEN_SETTLE_WITHIN;
-    let (mut before, mut since) = (written(server)?, Instant::now());
-    while since.elapsed() < WRITTEN_QUIET && Instant::now() < deadline {
-        sleep(LOOK_EVERY);
-        let now = written(server)?;
-        if now > before + SMALL_BYTES {
-            since = Instant::now();
+    let deadline = Instant::now() + WRITTEN_SETTLE_TIMEOUT;
+    let (mut before, mut last_activity) = (bytes_written(server)?, Instant::now());
+    while last_activity.elapsed() < WRITTEN_QUIET_PERIOD && Instant::now() < deadline {
+        sleep(POLL_INTERVAL);
+        let now = bytes_written(server)?;
+        if now > before + BACKGROUND_WRITE_BYTES_MAX {
+            last_activity = Instant::now();
         }
         before = now;
     }
@@ -125,7 +128,7 @@ fn wait_until_quiet(server: &Server) -> anyhow::Result<()> {
 }
 
 /// Background writes up to this size do not count as activity. They are high-water marks and logs.
-const SMALL_BYTES: u64 = 256 << 10;
+const BACKGROUND_WRITE_BYTES_MAX: u64 = 256 << 10;
 
 impl Measurement {
     fn per_octet(&self, written: u64) -> f64 {
@@ -136,7 +139,7 @@ impl Measurement {
     }
 }
 
-fn print(found: &[Measurement]) {
+fn print(measurement: &[Measurement]) {
     println!("### Octets written per octet of a message and replica\n");
     let header = [
         "size",
@@ -148,17 +151,28 @@ fn print(found: &[Measurement]) {
         "together",
         "goal",
     ];
-    let row = |found: &Measurement| {
+    let row = |measurement: &Measurement| {
         vec![
-            format!("{} kB", found.size >> 10),
-            found.server.clone(),
-            found.replicas.to_string(),
-            found.messages.to_string(),
-            format!("{:.2}", found.per_octet(found.during)),
-            format!("{:.2}", found.per_octet(found.afterwards)),
-            format!("{:.2}", found.per_octet(found.during + found.afterwards)),
-            if found.size > 4 << 10 { "≤ 2.3" } else { "≤ 3.5" }.to_owned(),
+            format!("{} kB", measurement.size >> 10),
+            measurement.server.clone(),
+            measurement.replicas.to_string(),
+            measurement.messages.to_string(),
+            format!("{:.2}", measurement.per_octet(measurement.bytes_during_delivery)),
+            format!("{:.2}", measurement.per_octet(measurement.bytes_after_delivery)),
+            format!(
+                "{:.2}",
+                measurement.per_octet(measurement.bytes_during_delivery + measurement.bytes_after_delivery)
+            ),
+            if measurement.size > 4 << 10 {
+                "≤ 2.3"
+            } else {
+                "≤ 3.5"
+            }
+            .to_owned(),
         ]
     };
-    println!("{}\n", table(header.map(str::to_owned).to_vec(), found.iter().map(row)));
+    println!(
+        "{}\n",
+        table(header.map(str::to_owned).to_vec(), measurement.iter().map(row))
+    );
 }

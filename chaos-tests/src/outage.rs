@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use crate::fault_fs::{Calls, Fault, LinkError};
 use crate::process::client::{ClientError, Imap, Smtp, SmtpProtocol};
-use crate::process::limits::PATIENCE;
+use crate::process::limits::WAIT_TIMEOUT;
 use crate::process::{Cluster, Shape};
 
 const SHAPE: Shape = Shape {
@@ -32,7 +32,7 @@ const HEALTHY_DURATION: Duration = Duration::from_millis(500);
 /// The seed affects only random file faults, which this test does not use.
 const SEED: u64 = 1;
 /// Width of a row of the histogram.
-const STEP_MS: u128 = 100;
+const HISTOGRAM_BUCKET_MS: u128 = 100;
 
 const _: () = assert!(SHAPE.accounts == SHAPE.groups && SHAPE.accounts.is_multiple_of(CLIENTS));
 
@@ -51,7 +51,7 @@ pub enum FaultKind {
 #[derive(Clone, Debug, Default)]
 pub struct Report {
     /// Time from each fault until every group had accepted a message, in ascending order.
-    pub waits: Vec<Duration>,
+    pub outages: Vec<Duration>,
     /// For each fault: how many groups, including the system group, had their leader on the failed shelf or node.
     pub leaders_affected: Vec<usize>,
     /// Messages accepted, counted per recipient.
@@ -64,34 +64,40 @@ impl Report {
     /// Returns this percentile of the outage durations.
     #[must_use]
     pub fn percentile(&self, percent: usize) -> Duration {
-        let at = (self.waits.len() * percent).div_ceil(100).max(1) - 1;
-        self.waits.get(at).copied().unwrap_or_default()
+        let index = (self.outages.len() * percent).div_ceil(100).max(1) - 1;
+        self.outages.get(index).copied().unwrap_or_default()
     }
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let led = self.leaders_affected.iter().sum::<usize>() as f64 / self.leaders_affected.len().max(1) as f64;
-        let all = SHAPE.groups + 1;
+        let mean_leaders_affected =
+            self.leaders_affected.iter().sum::<usize>() as f64 / self.leaders_affected.len().max(1) as f64;
+        let group_count = SHAPE.groups + 1;
         writeln!(
             f,
-            "{} times; {led:.1} of {all} groups were led from there; {} messages taken; processors {} % busy",
-            self.waits.len(),
+            "{} times; {mean_leaders_affected:.1} of {group_count} groups were led from there; {} messages taken; processors {} % busy",
+            self.outages.len(),
             self.accepted,
             self.busy_percent
         )?;
         let ms = |wait: Duration| wait.as_millis();
-        let [half, most, max] = [50, 99, 100].map(|percent| ms(self.percentile(percent)));
+        let [p50, p99, max] = [50, 99, 100].map(|percent| ms(self.percentile(percent)));
         writeln!(
             f,
-            "until every group takes writes: p50 {half} ms, p99 {most} ms, max {max} ms\n"
+            "until every group takes writes: p50 {p50} ms, p99 {p99} ms, max {max} ms\n"
         )?;
         writeln!(f, "| ms | times |\n|---|---|")?;
-        let row = |wait: &Duration| ms(*wait) / STEP_MS;
-        let mut rest = self.waits.as_slice();
+        let row = |wait: &Duration| ms(*wait) / HISTOGRAM_BUCKET_MS;
+        let mut rest = self.outages.as_slice();
         while let Some(first) = rest.first().map(row) {
             let count = rest.iter().take_while(|wait| row(wait) == first).count();
-            writeln!(f, "| {} to {} | {count} |", first * STEP_MS, (first + 1) * STEP_MS)?;
+            writeln!(
+                f,
+                "| {} to {} | {count} |",
+                first * HISTOGRAM_BUCKET_MS,
+                (first + 1) * HISTOGRAM_BUCKET_MS
+            )?;
             rest = &rest[count..];
         }
         Ok(())
@@ -110,9 +116,9 @@ struct State {
     injection: Option<Injection>,
     /// How long each client waited after the fault, if it has been answered.
     waits: [Option<Duration>; CLIENTS as usize],
-    taken: u64,
-    is_over: bool,
-    trouble: Option<String>,
+    accepted: u64,
+    should_stop: bool,
+    client_error: Option<String>,
 }
 
 /// When a fault was injected.
@@ -126,7 +132,7 @@ struct Injection {
 
 impl State {
     /// Whether a client has not been answered since the last fault.
-    fn awaits(&self, client: usize) -> bool {
+    fn is_awaiting_reply(&self, client: usize) -> bool {
         self.injection.is_some() && self.waits[client].is_none()
     }
 }
@@ -137,9 +143,9 @@ impl Meter {
     }
 
     /// Injects a fault, starts timing each client's next answer, and wakes the clients that are pausing.
-    fn inject<T>(&self, harm: impl FnOnce() -> T) -> T {
+    fn inject<T>(&self, inject_fault: impl FnOnce() -> T) -> T {
         let began = Instant::now();
-        let outcome = harm();
+        let outcome = inject_fault();
         let mut state = self.state();
         state.waits = [None; CLIENTS as usize];
         state.injection = Some(Injection {
@@ -152,21 +158,27 @@ impl Meter {
 
     /// A client's pause between two messages.
     fn pause(&self, client: usize) {
-        let goes_on = |state: &mut State| !state.awaits(client);
-        drop(self.changed.wait_timeout_while(self.state(), MESSAGE_INTERVAL, goes_on));
+        let keeps_pausing = |state: &mut State| !state.is_awaiting_reply(client);
+        drop(
+            self.changed
+                .wait_timeout_while(self.state(), MESSAGE_INTERVAL, keeps_pausing),
+        );
     }
 
     /// Waits until all clients are answered, and returns the longest wait.
-    fn end(&self) -> Result<Duration, String> {
+    fn wait_for_recovery(&self) -> Result<Duration, String> {
         let state = self.state();
-        let is_open = |state: &mut State| state.trouble.is_none() && state.waits.contains(&None);
+        let is_pending = |state: &mut State| state.client_error.is_none() && state.waits.contains(&None);
         let (mut state, _) = self
             .changed
-            .wait_timeout_while(state, PATIENCE, is_open)
+            .wait_timeout_while(state, WAIT_TIMEOUT, is_pending)
             .expect("the lock is not poisoned");
         state.injection = None;
-        match (&state.trouble, state.waits.iter().copied().collect::<Option<Vec<_>>>()) {
-            (Some(trouble), _) => Err(trouble.clone()),
+        match (
+            &state.client_error,
+            state.waits.iter().copied().collect::<Option<Vec<_>>>(),
+        ) {
+            (Some(error), _) => Err(error.clone()),
             (None, Some(waits)) => Ok(waits.into_iter().max().unwrap_or_default()),
             (None, None) => Err("timed out: some group still accepts no writes".to_owned()),
         }
@@ -175,10 +187,10 @@ impl Meter {
     /// Records the answer to a message that a client sent at `began`.
     fn record_answer(&self, client: usize, began: Instant, recipients: u64) {
         let mut state = self.state();
-        state.taken += recipients;
-        let counts = |harm: &Injection| state.waits[client].is_none() && began >= harm.ended;
-        if let Some(harm) = state.injection.filter(counts) {
-            state.waits[client] = Some(harm.began.elapsed());
+        state.accepted += recipients;
+        let ends_outage = |injection: &Injection| state.waits[client].is_none() && began >= injection.ended;
+        if let Some(injection) = state.injection.filter(ends_outage) {
+            state.waits[client] = Some(injection.began.elapsed());
             self.changed.notify_all();
         }
     }
@@ -191,10 +203,10 @@ impl Meter {
 ///
 /// # Panics
 /// When the cluster cannot be run at all.
-pub fn run(harm: FaultKind, times: usize) -> Result<Report, String> {
+pub fn run(fault_kind: FaultKind, times: usize) -> Result<Report, String> {
     let mut cluster = Cluster::start_on_mounts(SHAPE, SEED);
     cluster.wait_for_leaders();
-    let (meter, busy) = (
+    let (meter, cpu_before) = (
         Meter {
             state: Mutex::default(),
             changed: Condvar::new(),
@@ -204,7 +216,7 @@ pub fn run(harm: FaultKind, times: usize) -> Result<Report, String> {
     let mut report = Report::default();
     let ports: Vec<(u16, u16)> = (0..CLIENTS as u16)
         .map(|client| {
-            let nodes = if harm == FaultKind::Kill {
+            let nodes = if fault_kind == FaultKind::Kill {
                 SHAPE.nodes - 1
             } else {
                 SHAPE.nodes
@@ -217,54 +229,57 @@ pub fn run(harm: FaultKind, times: usize) -> Result<Report, String> {
         for (client, ports) in ports.into_iter().enumerate() {
             let meter = &meter;
             scope.spawn(move || {
-                if let Err(trouble) = send(meter, client, ports) {
-                    meter.state().trouble = Some(format!("client {client}: {trouble}"));
+                if let Err(error) = send(meter, client, ports) {
+                    meter.state().client_error = Some(format!("client {client}: {error}"));
                     meter.changed.notify_all();
                 }
             });
         }
         let outcome = (0..times).try_for_each(|_| {
             thread::sleep(HEALTHY_DURATION);
-            inject_and_recover(harm, &mut cluster, &meter, &mut report)
+            inject_and_recover(fault_kind, &mut cluster, &meter, &mut report)
         });
-        meter.state().is_over = true;
+        meter.state().should_stop = true;
         outcome
     });
-    report.busy_percent = busy.percent_until_now();
-    report.accepted = meter.state().taken;
-    report.waits.sort_unstable();
+    report.busy_percent = cpu_before.percent_until_now();
+    report.accepted = meter.state().accepted;
+    report.outages.sort_unstable();
     outcome
         .and_then(|()| check_message_counts(&cluster, report.accepted))
-        .map_err(|what| {
+        .map_err(|violation| {
             cluster.print_log_tails();
-            format!("{what}; the cluster is kept in {}", cluster.preserve_dir().display())
+            format!(
+                "{violation}; the cluster is kept in {}",
+                cluster.preserve_dir().display()
+            )
         })?;
     Ok(report)
 }
 
 /// Injects one fault and recovers from it.
 fn inject_and_recover(
-    harm: FaultKind,
+    fault_kind: FaultKind,
     cluster: &mut Cluster,
     meter: &Meter,
     report: &mut Report,
 ) -> Result<(), String> {
-    let (node, led) = leader(cluster, (harm == FaultKind::Kill).then_some(SHAPE.nodes));
-    report.leaders_affected.push(led);
-    let fault = match harm {
+    let (node, leader_count) = target_node(cluster, (fault_kind == FaultKind::Kill).then_some(SHAPE.nodes));
+    report.leaders_affected.push(leader_count);
+    let fault = match fault_kind {
         FaultKind::LinkCut => Fault::LinkCut(LinkError::Io),
         FaultKind::Hang => Fault::Hang {
             calls: Calls::All,
-            lasting: None,
+            duration: None,
         },
         FaultKind::Kill => {
             meter.inject(|| cluster.kill(node));
-            report.waits.push(meter.end()?);
+            report.outages.push(meter.wait_for_recovery()?);
             cluster.start_node(node);
             cluster.wait_until_up(node);
             // The node gets its share of the leaders back once the cluster has been stable for a while.
-            let deadline = Instant::now() + PATIENCE;
-            while leader(cluster, Some(node)).1 < SHAPE.groups as usize / usize::from(SHAPE.nodes) {
+            let deadline = Instant::now() + WAIT_TIMEOUT;
+            while target_node(cluster, Some(node)).1 < SHAPE.groups as usize / usize::from(SHAPE.nodes) {
                 if Instant::now() > deadline {
                     return Err(format!("n{node} did not regain its share of the leaders"));
                 }
@@ -275,8 +290,8 @@ fn inject_and_recover(
     };
     let shelf = cluster.shelf(node, 1);
     let fault = meter.inject(|| shelf.inject(fault));
-    report.waits.push(meter.end()?);
-    if harm == FaultKind::LinkCut {
+    report.outages.push(meter.wait_for_recovery()?);
+    if fault_kind == FaultKind::LinkCut {
         // The node may not have noticed yet, and may still count the shelf as in use.
         cluster.wait_for_shelf(node, 1, &["link-down"]);
     }
@@ -289,38 +304,38 @@ fn inject_and_recover(
 }
 
 /// Returns `fixed_node`, or else the node that leads most groups, together with the number of groups that this node leads.
-fn leader(cluster: &Cluster, wanted: Option<u16>) -> (u16, usize) {
+fn target_node(cluster: &Cluster, fixed_node: Option<u16>) -> (u16, usize) {
     let (status, _) = cluster.status();
-    let leads = |node: &u16| {
+    let leader_count = |node: &u16| {
         let name = format!("n{node}/shelf1");
         let groups = status["groups"].as_array().into_iter().flatten();
         groups.filter(|group| group["leader"] == name.as_str()).count()
     };
-    let node = wanted.unwrap_or_else(|| cluster.nodes().max_by_key(leads).expect("the cluster has nodes"));
-    (node, leads(&node))
+    let node = fixed_node.unwrap_or_else(|| cluster.nodes().max_by_key(leader_count).expect("the cluster has nodes"));
+    (node, leader_count(&node))
 }
 
 /// A client's loop: sends messages to its accounts one after the other, and reads the first account's mail.
 fn send(meter: &Meter, client: usize, (lmtp, imap): (u16, u16)) -> Result<(), ClientError> {
     // Accounts are spread over the groups in creation order.
-    let own = (1..=SHAPE.accounts).filter(|account| *account as usize % CLIENTS as usize == client);
-    let to: Vec<String> = own.map(user).collect();
-    let mut delivering = Smtp::connect(lmtp, SmtpProtocol::Lmtp)?;
-    let mut reading = Imap::log_in(imap, &to[0], "demo")?;
-    reading.select("INBOX")?;
+    let accounts = (1..=SHAPE.accounts).filter(|account| *account as usize % CLIENTS as usize == client);
+    let to: Vec<String> = accounts.map(user).collect();
+    let mut lmtp_session = Smtp::connect(lmtp, SmtpProtocol::Lmtp)?;
+    let mut imap_session = Imap::log_in(imap, &to[0], "demo")?;
+    imap_session.select("INBOX")?;
     let mut number = 0_u64;
-    while !meter.state().is_over {
+    while !meter.state().should_stop {
         number += 1;
         let message = format!("Subject: {client}-{number}\r\n\r\n{}\r\n", "x".repeat(500));
         let began = Instant::now();
-        let taken = delivering.deliver("a@client.example", &to, message.as_bytes());
-        taken.into_iter().try_for_each(|taken| taken.map(drop))?;
+        let outcomes = lmtp_session.deliver("a@client.example", &to, message.as_bytes());
+        outcomes.into_iter().try_for_each(|outcomes| outcomes.map(drop))?;
         meter.record_answer(client, began, to.len() as u64);
-        reading.noop()?;
+        imap_session.noop()?;
         meter.pause(client);
     }
-    delivering.quit()?;
-    reading.log_out()
+    lmtp_session.quit()?;
+    imap_session.log_out()
 }
 
 fn user(account: u32) -> String {
@@ -330,15 +345,15 @@ fn user(account: u32) -> String {
 /// Checks that every node has each message once.
 fn check_message_counts(cluster: &Cluster, accepted: u64) -> Result<(), String> {
     for node in cluster.nodes() {
-        let mut found = 0;
+        let mut stored = 0;
         for account in 1..=SHAPE.accounts {
             let selected = Imap::log_in(cluster.port(node, 143), &user(account), "demo")
                 .and_then(|mut session| session.select("INBOX"))
-                .map_err(|trouble| format!("reading at n{node}: {trouble}"))?;
-            found += u64::from(selected.exists);
+                .map_err(|error| format!("reading at n{node}: {error}"))?;
+            stored += u64::from(selected.exists);
         }
-        if found != accepted {
-            return Err(format!("{accepted} messages were accepted, but n{node} has {found}"));
+        if stored != accepted {
+            return Err(format!("{accepted} messages were accepted, but n{node} has {stored}"));
         }
     }
     Ok(())
@@ -347,7 +362,7 @@ fn check_message_counts(cluster: &Cluster, accepted: u64) -> Result<(), String> 
 /// The machine's CPU time since boot, in ticks.
 struct CpuTicks {
     busy: u64,
-    all: u64,
+    total: u64,
 }
 
 impl CpuTicks {
@@ -362,16 +377,16 @@ impl CpuTicks {
             .filter_map(|tick| tick.parse().ok())
             .collect();
         let idle = [1, 3, 4, 7].map(|at| ticks.get(at).copied().unwrap_or(0));
-        let all = ticks.iter().sum();
+        let total = ticks.iter().sum();
         Self {
-            busy: all - idle.iter().sum::<u64>(),
-            all,
+            busy: total - idle.iter().sum::<u64>(),
+            total,
         }
     }
 
     fn percent_until_now(&self) -> u64 {
         let now = Self::now();
-        100 * (now.busy - self.busy) / (now.all - self.all).max(1)
+        100 * (now.busy - self.busy) / (now.total - self.total).max(1)
     }
 }
 
@@ -382,7 +397,7 @@ mod tests {
     #[test]
     fn a_report_has_percentiles_and_a_row_for_each_tenth_of_a_second() {
         let report = Report {
-            waits: [20, 90, 110, 450].map(Duration::from_millis).to_vec(),
+            outages: [20, 90, 110, 450].map(Duration::from_millis).to_vec(),
             ..Report::default()
         };
         let text = report.to_string();

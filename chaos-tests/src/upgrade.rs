@@ -29,7 +29,7 @@ const LAST_NODE: u16 = SHAPE.nodes;
 #[derive(Clone, Debug)]
 pub struct Report {
     /// The highest level that the older release supports; `None` if it predates levels.
-    pub older_knows: Option<u64>,
+    pub older_max_level: Option<u64>,
     /// The level of the cluster in the end.
     pub level: u64,
     /// The time from the first change of release until the last node served.
@@ -41,7 +41,7 @@ pub struct Report {
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (level, seconds) = (self.level, self.elapsed.as_secs());
-        match self.older_knows {
+        match self.older_max_level {
             Some(older) => write!(f, "from level {older} to {level} in {seconds} s: {}", self.counts),
             None => write!(f, "to level {level} in {seconds} s: {}", self.counts),
         }
@@ -60,8 +60,8 @@ pub fn simulate_older() -> TempDir {
     let dir = dir.expect("a directory can be made beside the programs");
     // A demo looks for the node's program beside its own executable, after resolving symbolic links.
     fs::hard_link(newer.join("holdfast"), dir.path().join("holdfast")).expect("both paths are on the same disk");
-    let knows = Level::MAX_SUPPORTED.0.checked_sub(1).expect("there are two levels");
-    let script = format!("#!/bin/sh\nexec \"${{0%/*}}/../holdfast-node\" --knows-level {knows} \"$@\"\n");
+    let max_level = Level::MAX_SUPPORTED.0.checked_sub(1).expect("there are two levels");
+    let script = format!("#!/bin/sh\nexec \"${{0%/*}}/../holdfast-node\" --knows-level {max_level} \"$@\"\n");
     // Let a shell write the script. If this process wrote it, a process that another test starts at the same moment could inherit
     // the open file, and the script could then not be executed.
     let mut write = Command::new("sh");
@@ -81,17 +81,17 @@ pub fn simulate_older() -> TempDir {
 /// # Panics
 /// When a node or the operator's tool does not do what it should.
 pub fn run(older: &Path) -> Result<Report, Violation> {
-    let older = Programs::of(older);
+    let older = Programs::in_dir(older);
     let mut cluster = Cluster::start_with(SHAPE, &older);
-    let older_knows = cluster.status().0["nodes"][0]["knows"].as_u64();
+    let older_max_level = cluster.status().0["nodes"][0]["knows"].as_u64();
     let started = Instant::now();
     let (mut level, mut took) = (0, Duration::ZERO);
-    let counts = campaign::work_during(&mut cluster, SEED, false, |world, cluster| {
+    let counts = campaign::run_with_clients(&mut cluster, SEED, false, |world, cluster| {
         let mut upgrade = Upgrade {
             world,
             cluster,
             older: &older,
-            older_knows,
+            older_max_level,
             started,
         };
         level = upgrade.run()?;
@@ -99,7 +99,7 @@ pub fn run(older: &Path) -> Result<Report, Violation> {
         Ok(())
     })?;
     Ok(Report {
-        older_knows,
+        older_max_level,
         level,
         elapsed: took,
         counts,
@@ -111,56 +111,56 @@ struct Upgrade<'u> {
     cluster: &'u mut Cluster,
     older: &'u Programs,
     /// See [`Report`].
-    older_knows: Option<u64>,
+    older_max_level: Option<u64>,
     started: Instant,
 }
 
 impl Upgrade<'_> {
     /// Returns the level of the cluster in the end.
     fn run(&mut self) -> Result<u64, Violation> {
-        let (older, newer) = (self.older, Programs::get());
-        match self.older_knows {
-            Some(older_knows) => {
-                let newer_knows = Level::MAX_SUPPORTED.0.into();
-                self.rolling_restart(newer, newer_knows)?;
-                self.rolling_restart(older, older_knows)?;
-                self.rolling_restart(newer, newer_knows)?;
+        let (older, newer) = (self.older, Programs::under_test());
+        match self.older_max_level {
+            Some(older_max_level) => {
+                let newer_max_level = Level::MAX_SUPPORTED.0.into();
+                self.rolling_restart(newer, newer_max_level)?;
+                self.rolling_restart(older, older_max_level)?;
+                self.rolling_restart(newer, newer_max_level)?;
             }
             None => self.full_restart(newer)?,
         }
         let level = self.cluster.finish_upgrade();
         self.print_progress(&format!("level {level} is in force"));
-        if self.older_knows < Some(level) {
+        if self.older_max_level < Some(level) {
             self.try_older(LAST_NODE);
         }
         self.world.verdict()?;
         Ok(level)
     }
 
-    fn print_progress(&self, what: &str) {
-        println!("{:3} s  {what}", self.started.elapsed().as_secs());
+    fn print_progress(&self, message: &str) {
+        println!("{:3} s  {message}", self.started.elapsed().as_secs());
     }
 
     /// Installs a release that supports levels up to `max_level`, and restarts the nodes one by one. The cluster's level does not
     /// change, so a rollback remains possible.
-    fn rolling_restart(&mut self, release: &Programs, knows: u64) -> Result<(), Violation> {
+    fn rolling_restart(&mut self, release: &Programs, max_level: u64) -> Result<(), Violation> {
         self.cluster.install(release);
         for node in self.cluster.nodes() {
             self.stop(node);
             self.start(node);
-            self.print_progress(&format!("n{node} runs a release that supports level {knows}"));
+            self.print_progress(&format!("n{node} runs a release that supports level {max_level}"));
             self.world.verdict()?;
         }
-        let status = self.cluster.wait_for_levels(knows);
-        assert_eq!(status["level"].as_u64(), self.older_knows, "{status:#}");
+        let status = self.cluster.wait_for_levels(max_level);
+        assert_eq!(status["level"].as_u64(), self.older_max_level, "{status:#}");
         Ok(())
     }
 
     /// Stops all nodes, and starts them with another release.
     fn full_restart(&mut self, release: &Programs) -> Result<(), Violation> {
         self.cluster.nodes().for_each(|node| self.world.mark_down(node));
-        let ended = self.cluster.stop();
-        assert!(ended.iter().all(ExitStatus::success), "{ended:?}");
+        let exit_statuses = self.cluster.stop();
+        assert!(exit_statuses.iter().all(ExitStatus::success), "{exit_statuses:?}");
         self.cluster.install(release);
         self.cluster.start_demo();
         self.cluster.wait_until_fully_replicated();
@@ -190,7 +190,7 @@ impl Upgrade<'_> {
         let shelves: Vec<PathBuf> = shelves.collect();
         let before = contents(&shelves);
         self.cluster.install(self.older);
-        match self.older_knows {
+        match self.older_max_level {
             Some(_) => self.assert_refuses_to_start(node),
             None => self.assert_starts_without_shelves(node),
         }
@@ -200,7 +200,7 @@ impl Upgrade<'_> {
         self.print_progress(&format!(
             "the older release refuses the shelves of n{node}, and has changed nothing there"
         ));
-        self.cluster.install(Programs::get());
+        self.cluster.install(Programs::under_test());
         self.start(node);
         self.print_progress(&format!("n{node} serves again"));
     }
@@ -212,9 +212,12 @@ impl Upgrade<'_> {
             .as_str()
             .expect("a level above the first needs a release");
         let file = self.cluster.file();
-        let said = self.cluster.run_failing_node(node, &file);
-        let wanted = format!("holdfast {needed} or later");
-        assert!(said.contains(&wanted), "{wanted:?} is missing from the output: {said}");
+        let output = self.cluster.run_failing_node(node, &file);
+        let expected = format!("holdfast {needed} or later");
+        assert!(
+            output.contains(&expected),
+            "{expected:?} is missing from the output: {output}"
+        );
     }
 
     /// A release that predates levels keeps running alongside other nodes, without its shelves.
@@ -233,13 +236,13 @@ impl Upgrade<'_> {
 type Contents = BTreeMap<PathBuf, Option<u64>>;
 
 fn contents(dirs: &[PathBuf]) -> Contents {
-    let (mut found, mut left) = (BTreeMap::new(), dirs.to_vec());
-    while let Some(dir) = left.pop() {
+    let (mut found, mut pending_dirs) = (BTreeMap::new(), dirs.to_vec());
+    while let Some(dir) = pending_dirs.pop() {
         for entry in fs::read_dir(&dir).expect("the directory can be listed") {
             let path = entry.expect("an entry of a directory").path();
             let hash = match path.is_dir() {
                 true => {
-                    left.push(path.clone());
+                    pending_dirs.push(path.clone());
                     None
                 }
                 false => {

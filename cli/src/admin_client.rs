@@ -27,20 +27,20 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
 use crate::bootstrap;
-use crate::limits::{ANSWER_WITHIN, CONNECT_WITHIN};
+use crate::limits::{CONNECT_TIMEOUT, REPLY_TIMEOUT};
 
 /// Why a call failed.
 #[derive(Debug, thiserror::Error)]
 pub enum CallError {
     /// The node never received the call, or does not support it.
-    #[error("node {node} ({at}) {reason}")]
+    #[error("node {node} ({address}) {reason}")]
     Unreachable {
         /// Whether either side rejected the other's certificate.
         is_certificate_rejected: bool,
         /// The node.
         node: String,
         /// Host and port of the node's admin listener.
-        at: String,
+        address: String,
         /// The cause, and how to fix it.
         reason: String,
     },
@@ -109,11 +109,11 @@ impl AdminClient {
         let tls = Arc::new(tls);
         let inventory = Inventory::load(&config.admin_dir)?;
         let keys = credentials.known_keys().clone();
-        keys.set(inventory.as_ref().map_or(&[], |known| &known.keys));
+        keys.set(inventory.as_ref().map_or(&[], |saved| &saved.keys));
         Ok(Self {
             config: inventory
                 .as_ref()
-                .map_or_else(|| config.clone(), |known| known.complete_config(&config)),
+                .map_or_else(|| config.clone(), |saved| saved.complete_config(&config)),
             file_config: config,
             inventory,
             keys,
@@ -124,24 +124,24 @@ impl AdminClient {
     /// Merges `received` into the client's inventory, and saves the result for later commands. Returns warnings, such as
     /// differences from the cluster file.
     pub(crate) fn merge_inventory(&mut self, received: &Inventory) -> Vec<String> {
-        let known = self
+        let current = self
             .inventory
             .as_ref()
-            .filter(|known| known.cluster == received.cluster);
-        let next = known.map_or_else(|| received.clone(), |known| known.merged(received));
-        let mut warnings = next.differences(&self.file_config);
+            .filter(|current| current.cluster == received.cluster);
+        let merged = current.map_or_else(|| received.clone(), |current| current.merged(received));
+        let mut warnings = merged.differences(&self.file_config);
         let has_changed = self
             .inventory
             .as_ref()
-            .map_or(next.needs_file(), |known| *known != next);
-        if has_changed && let Err(error) = bootstrap::save_inventory(&self.file_config.admin_dir, &next) {
+            .map_or(merged.needs_file(), |current| *current != merged);
+        if has_changed && let Err(error) = bootstrap::save_inventory(&self.file_config.admin_dir, &merged) {
             warnings.push(format!(
                 "later commands will not know which nodes were added or removed, or which keys are valid: {error}"
             ));
         }
-        self.config = next.complete_config(&self.file_config);
-        self.keys.set(&next.keys);
-        self.inventory = Some(next);
+        self.config = merged.complete_config(&self.file_config);
+        self.keys.set(&merged.keys);
+        self.inventory = Some(merged);
         warnings
     }
 
@@ -156,7 +156,7 @@ impl AdminClient {
     pub fn has_removed(&self, name: &str) -> bool {
         self.inventory
             .as_ref()
-            .is_some_and(|known| known.removed_node(name).is_some())
+            .is_some_and(|inventory| inventory.removed_node(name).is_some())
     }
 
     /// Calls one node.
@@ -168,26 +168,26 @@ impl AdminClient {
         let unreachable = |error: &anyhow::Error| CallError::Unreachable {
             is_certificate_rejected: tls_error(error).is_some(),
             node: name.clone(),
-            at: format_admin_address(node),
+            address: format_admin_address(node),
             reason: self.explain_error(error),
         };
-        let stream = match timeout(CONNECT_WITHIN, self.connect(node)).await {
+        let stream = match timeout(CONNECT_TIMEOUT, self.connect(node)).await {
             Ok(connected) => connected.map_err(|error| unreachable(&error))?,
             Err(_) => {
-                let seconds = CONNECT_WITHIN.as_secs();
+                let seconds = CONNECT_TIMEOUT.as_secs();
                 return Err(unreachable(&anyhow!(
                     "cannot be reached within {seconds} s; is it switched on, and its port open in the firewall?"
                 )));
             }
         };
-        let answer = match timeout(ANSWER_WITHIN, post(&node.host, stream, call)).await {
+        let answer = match timeout(REPLY_TIMEOUT, post(&node.host, stream, call)).await {
             Ok(Ok(answer)) => return answer.map_err(|failure| CallError::Failed { failure }),
             // A node that rejects the certificate has not read the request.
-            Ok(Err(error)) if alert(&error).is_some() => return Err(unreachable(&error)),
+            Ok(Err(error)) if tls_alert(&error).is_some() => return Err(unreachable(&error)),
             Ok(Err(error)) if error.is::<UnknownCall>() => return Err(unreachable(&error)),
             Ok(Err(error)) if is_connection_closed(&error) => "it closed the connection".to_owned(),
             Ok(Err(error)) => format!("{error:#}"),
-            Err(_) => format!("not within {} s", ANSWER_WITHIN.as_secs()),
+            Err(_) => format!("not within {} s", REPLY_TIMEOUT.as_secs()),
         };
         Err(CallError::NoAnswer {
             node: name,
@@ -243,14 +243,20 @@ impl AdminClient {
     }
 
     async fn connect(&self, node: &NodeConfig) -> anyhow::Result<TlsStream<TcpStream>> {
-        let at = node.listeners.get(&Listener::Admin);
-        let port = at.context("has its admin listener disabled in the cluster file")?.port;
+        let listener = node.listeners.get(&Listener::Admin);
+        let port = listener
+            .context("has its admin listener disabled in the cluster file")?
+            .port;
         let stream = TcpStream::connect((node.host.as_str(), port)).await?;
         let host = ServerName::try_from(node.host.clone()).context("has a host that is not a valid TLS server name")?;
         let stream = TlsConnector::from(self.tls.clone()).connect(host, stream).await?;
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
         let id = tls::peer_node(chain)?;
-        if self.inventory.as_ref().is_some_and(|known| known.has_removed(id)) {
+        if self
+            .inventory
+            .as_ref()
+            .is_some_and(|inventory| inventory.has_removed(id))
+        {
             anyhow::bail!("presented the certificate of a removed node, so no request was sent");
         }
         anyhow::ensure!(
@@ -265,17 +271,17 @@ impl AdminClient {
     /// Explains why a node could not be called, and how to fix it.
     fn explain_error(&self, error: &anyhow::Error) -> String {
         let authority = self.config.admin_authority();
-        let own = self.config.admin_certificate().chain;
+        let admin_certificate = self.config.admin_certificate().chain;
         match (tls_error(error), io_kind(error)) {
-            (Some(rustls::Error::InvalidCertificate(wrong)), _) => format!(
-                "presented a certificate that {} does not trust ({wrong}); do node and administrator belong to the same \
+            (Some(rustls::Error::InvalidCertificate(cause)), _) => format!(
+                "presented a certificate that {} does not trust ({cause}); do node and administrator belong to the same \
                  cluster, is the clock right, and does the certificate cover its host?",
                 authority.display()
             ),
             (Some(rustls::Error::AlertReceived(alert)), _) => format!(
                 "refuses {} ({alert:?}); take the certificate that this cluster's CA issued, or a new one from \
                  holdfast ca issue --admin NAME",
-                own.display()
+                admin_certificate.display()
             ),
             (_, Some(io::ErrorKind::ConnectionRefused)) => {
                 "is not running, or listens elsewhere: connection refused".to_owned()
@@ -306,7 +312,7 @@ pub(crate) fn credentials(config: &ClusterConfig) -> anyhow::Result<(tls::Creden
 
 /// Formats the address of a node's admin listener.
 pub(crate) fn format_admin_address(node: &NodeConfig) -> String {
-    let port = node.listeners.get(&Listener::Admin).map(|at| at.port);
+    let port = node.listeners.get(&Listener::Admin).map(|listener| listener.port);
     port.map_or_else(|| node.host.clone(), |port| format!("{} port {port}", node.host))
 }
 
@@ -336,7 +342,7 @@ fn tls_error(error: &anyhow::Error) -> Option<&rustls::Error> {
     })
 }
 
-fn alert(error: &anyhow::Error) -> Option<rustls::AlertDescription> {
+fn tls_alert(error: &anyhow::Error) -> Option<rustls::AlertDescription> {
     match tls_error(error) {
         Some(rustls::Error::AlertReceived(alert)) => Some(*alert),
         _ => None,
@@ -345,14 +351,14 @@ fn alert(error: &anyhow::Error) -> Option<rustls::AlertDescription> {
 
 /// Whether the peer closed or reset the connection.
 fn is_connection_closed(error: &anyhow::Error) -> bool {
-    let ends = [
+    let closed_kinds = [
         io::ErrorKind::UnexpectedEof,
         io::ErrorKind::ConnectionReset,
         io::ErrorKind::BrokenPipe,
     ];
     let closed = error.chain().filter_map(|cause| cause.downcast_ref::<hyper::Error>());
     let mut closed = closed.filter(|error| error.is_incomplete_message() || error.is_canceled());
-    io_kind(error).is_some_and(|kind| ends.contains(&kind)) || closed.next().is_some()
+    io_kind(error).is_some_and(|kind| closed_kinds.contains(&kind)) || closed.next().is_some()
 }
 
 fn io_kind(error: &anyhow::Error) -> Option<io::ErrorKind> {

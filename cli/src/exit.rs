@@ -9,7 +9,7 @@ use anstyle::{AnsiColor, Style};
 use crate::admin_client::CallError;
 
 /// The style of the program name in front of an error.
-pub const ERROR: Style = AnsiColor::Red.on_default().bold();
+pub const ERROR_STYLE: Style = AnsiColor::Red.on_default().bold();
 
 /// The request was not carried out, and nothing changed.
 pub(crate) const NOT_DONE: u8 = 1;

@@ -8,7 +8,7 @@ use cluster_config::admin::{NextLevelRow, NodeVersionRow, UpgradeReport};
 use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 use serde::Serialize;
 
-use crate::limits::GROUPS_NAMED_MAX;
+use crate::limits::LISTED_GROUPS_MAX;
 
 /// The cluster's current level, and the levels that its nodes support.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -67,24 +67,24 @@ pub(crate) enum Step {
 impl LevelStatus {
     /// Combines the nodes' own reports with their entries in the directory.
     #[must_use]
-    pub fn of(cluster: &ClusterStatus, directory: UpgradeReport) -> Self {
+    pub fn new(cluster: &ClusterStatus, directory: UpgradeReport) -> Self {
         let level = directory.allowed.level;
         let announced = |name: &str| directory.nodes.iter().find(|row| row.node == name);
-        let known = cluster
+        let file_nodes = cluster
             .nodes
             .iter()
-            .map(|node| NodeLevel::of(node, announced(&node.name)));
-        let mut nodes: Vec<NodeLevel> = known.collect();
+            .map(|node| NodeLevel::new(node, announced(&node.name)));
+        let mut nodes: Vec<NodeLevel> = file_nodes.collect();
         for row in &directory.nodes {
             if nodes.iter().all(|node| node.name != row.node) {
                 nodes.push(NodeLevel::from_announcement(row));
             }
         }
-        let behind = directory.groups.iter().filter(|row| row.level < level);
+        let lagging = directory.groups.iter().filter(|row| row.level < level);
         Self {
             level,
-            groups_behind: behind.map(|row| row.group).collect(),
-            next: NextLevel::of(level + 1, &nodes, directory.next),
+            groups_behind: lagging.map(|row| row.group).collect(),
+            next: NextLevel::new(level + 1, &nodes, directory.next),
             program: directory.allowed.program,
             nodes,
         }
@@ -118,7 +118,7 @@ impl LevelStatus {
         if !next.waits_for.is_empty() {
             return format!(
                 "level {level} is in force; level {number} waits for {}",
-                self.remedy(next)
+                self.describe_remedies(next)
             );
         }
         format!(
@@ -128,11 +128,11 @@ impl LevelStatus {
     }
 
     /// Returns the next step. `is_healthy` is the verdict of `holdfast status` on the cluster.
-    pub(crate) fn step(&self, is_in_order: bool) -> Step {
+    pub(crate) fn next_step(&self, is_healthy: bool) -> Step {
         match &self.next {
             _ if !self.groups_behind.is_empty() => Step::Wait,
             None => Step::Done,
-            Some(_) if !is_in_order => Step::Blocked("first fix what holdfast status reports".to_owned()),
+            Some(_) if !is_healthy => Step::Blocked("first fix what holdfast status reports".to_owned()),
             Some(next) if !next.waits_for.is_empty() => Step::Blocked(self.blocked_reason(next)),
             Some(next) => Step::Raise(next.clone()),
         }
@@ -140,36 +140,39 @@ impl LevelStatus {
 
     /// Explains which nodes block the next level.
     fn blocked_reason(&self, next: &NextLevel) -> String {
-        let waiting: Vec<&NodeLevel> = self.waiting(next).collect();
+        let blockers: Vec<&NodeLevel> = self.blocking_nodes(next).collect();
         let level = next.level;
-        match waiting[..] {
+        match blockers[..] {
             [node] if node.state != NodeState::Down => format!(
                 "{} runs holdfast {}, which does not know level {level}: {}",
                 node.name,
                 node.version.as_deref().unwrap_or_default(),
-                next.install_instructions(&waiting)
+                next.install_instructions(&blockers)
             ),
-            _ => format!("level {level} waits for {}", self.remedy(next)),
+            _ => format!("level {level} waits for {}", self.describe_remedies(next)),
         }
     }
 
-    fn waiting<'s>(&'s self, next: &'s NextLevel) -> impl Iterator<Item = &'s NodeLevel> {
+    fn blocking_nodes<'s>(&'s self, next: &'s NextLevel) -> impl Iterator<Item = &'s NodeLevel> {
         self.nodes.iter().filter(|node| next.waits_for.contains(&node.name))
     }
 
     /// Lists the nodes that a level is waiting for, with the remedy for each.
-    fn remedy(&self, next: &NextLevel) -> String {
-        let (down, up): (Vec<_>, Vec<_>) = self.waiting(next).partition(|node| node.state == NodeState::Down);
+    fn describe_remedies(&self, next: &NextLevel) -> String {
+        let (down, up): (Vec<_>, Vec<_>) = self
+            .blocking_nodes(next)
+            .partition(|node| node.state == NodeState::Down);
         let mut parts = Vec::new();
         if !up.is_empty() {
-            parts.push(format!("{}: {}", names(&up, ", "), next.install_instructions(&up)));
+            parts.push(format!("{}: {}", join_names(&up, ", "), next.install_instructions(&up)));
         }
         for node in down {
             let name = &node.name;
             let program = next.program.as_deref();
-            let needs = program.map_or_else(String::new, |program| format!("; it needs holdfast {program} or later"));
+            let requirement =
+                program.map_or_else(String::new, |program| format!("; it needs holdfast {program} or later"));
             parts.push(format!(
-                "{name}, which is down: start it, or bring it back with holdfast node restore {name}{needs}"
+                "{name}, which is down: start it, or bring it back with holdfast node restore {name}{requirement}"
             ));
         }
         parts.join("; and for ")
@@ -177,7 +180,7 @@ impl LevelStatus {
 }
 
 impl NodeLevel {
-    fn of(node: &NodeStatus, announced: Option<&NodeVersionRow>) -> Self {
+    fn new(node: &NodeStatus, announced: Option<&NodeVersionRow>) -> Self {
         let (name, state) = (node.name.clone(), node.state);
         match (&node.version, announced) {
             (None, Some(row)) => Self {
@@ -211,7 +214,7 @@ impl NodeLevel {
 
 impl NextLevel {
     /// Describes `level`. Returns `None` if no node supports the level.
-    fn of(level: u32, nodes: &[NodeLevel], reported: Option<NextLevelRow>) -> Option<Self> {
+    fn new(level: u32, nodes: &[NodeLevel], reported: Option<NextLevelRow>) -> Option<Self> {
         let supporting = nodes.iter().find(|node| node.supports(level))?;
         let (program, brings) = match reported.filter(|reported| reported.level == level) {
             Some(reported) => (Some(reported.program), Some(reported.brings)),
@@ -235,13 +238,13 @@ impl NextLevel {
         );
         format!(
             "install {program} there, then holdfast node restart {}",
-            names(nodes, " ")
+            join_names(nodes, " ")
         )
     }
 
     /// The warning to show before the level is allowed.
     pub(crate) fn irreversibility_warning(&self) -> String {
-        let older = self.program.as_deref().map_or_else(
+        let older_releases = self.program.as_deref().map_or_else(
             || "older programs".to_owned(),
             |program| format!("programs before {program}"),
         );
@@ -249,13 +252,13 @@ impl NextLevel {
             .brings
             .as_deref()
             .map_or_else(String::new, |brings| format!(". Level {} brings {brings}", self.level));
-        format!("There is no way back to {older} then{brings}")
+        format!("There is no way back to {older_releases} then{brings}")
     }
 }
 
-fn names(nodes: &[&NodeLevel], between: &str) -> String {
+fn join_names(nodes: &[&NodeLevel], separator: &str) -> String {
     let names: Vec<&str> = nodes.iter().map(|node| node.name.as_str()).collect();
-    names.join(between)
+    names.join(separator)
 }
 
 /// Describes the groups that have not adopted the allowed level.
@@ -263,7 +266,7 @@ fn describe_lagging_groups(groups: &[u32]) -> String {
     let numbers: Vec<String> = groups.iter().map(u32::to_string).collect();
     match groups {
         [group] => format!("group {group} has not taken it up yet"),
-        _ if groups.len() > GROUPS_NAMED_MAX => format!("{} groups have not taken it up yet", groups.len()),
+        _ if groups.len() > LISTED_GROUPS_MAX => format!("{} groups have not taken it up yet", groups.len()),
         _ => format!("groups {} have not taken it up yet", numbers.join(", ")),
     }
 }
@@ -325,8 +328,8 @@ mod tests {
 
     /// The level status for the releases that run on n1, n2 and n3. A node that is down has announced the old release.
     fn status(running: [Option<(&str, u32)>; 3]) -> LevelStatus {
-        let announced = running.map(|running| running.unwrap_or(OLD));
-        LevelStatus::of(&cluster(running), directory(announced, &[1, 1]))
+        let announced = running.map(|running| running.unwrap_or(OLD_RELEASE));
+        LevelStatus::new(&cluster(running), directory(announced, &[1, 1]))
     }
 
     fn cluster(running: [Option<(&str, u32)>; 3]) -> ClusterStatus {
@@ -348,41 +351,41 @@ mod tests {
         }
     }
 
-    const OLD: (&str, u32) = ("0.2.0", 1);
-    const NEW: (&str, u32) = ("0.3.0", 2);
+    const OLD_RELEASE: (&str, u32) = ("0.2.0", 1);
+    const NEW_RELEASE: (&str, u32) = ("0.3.0", 2);
 
     #[test]
     fn upgrade_is_done_when_no_node_supports_a_higher_level() {
-        let status = status([Some(OLD); 3]);
+        let status = status([Some(OLD_RELEASE); 3]);
         assert!(status.is_fully_upgraded());
         assert_eq!(status.summary_line(), "level 1 is in force; nothing is left to do");
         // Even with nodes down, there is no level to activate.
-        assert_eq!(status.step(false), Step::Done);
+        assert_eq!(status.next_step(false), Step::Done);
     }
 
     #[test]
     fn level_supported_by_all_nodes_is_offered_with_its_effects() {
-        let status = status([Some(NEW); 3]);
+        let status = status([Some(NEW_RELEASE); 3]);
         assert!(!status.is_fully_upgraded());
         assert_eq!(
             status.summary_line(),
             "level 1 is in force; every node knows level 2: holdfast upgrade finish brings it. There is no way back to \
              programs before 0.3.0 then. Level 2 brings faster searches"
         );
-        assert!(matches!(status.step(true), Step::Raise(next) if next.level == 2));
+        assert!(matches!(status.next_step(true), Step::Raise(next) if next.level == 2));
         let blocked = Step::Blocked("first fix what holdfast status reports".to_owned());
-        assert_eq!(status.step(false), blocked);
+        assert_eq!(status.next_step(false), blocked);
     }
 
     #[test]
     fn older_node_blocks_the_level_with_upgrade_advice() {
-        let status = status([Some(NEW), Some(NEW), Some(OLD)]);
+        let status = status([Some(NEW_RELEASE), Some(NEW_RELEASE), Some(OLD_RELEASE)]);
         assert!(!status.is_fully_upgraded());
         assert_eq!(
             status.summary_line(),
             "level 1 is in force; level 2 waits for n3: install holdfast 0.3.0 there, then holdfast node restart n3"
         );
-        let Step::Blocked(reason) = status.step(true) else {
+        let Step::Blocked(reason) = status.next_step(true) else {
             panic!("an older program cannot follow");
         };
         assert_eq!(
@@ -393,36 +396,39 @@ mod tests {
 
     #[test]
     fn running_version_overrides_the_announced_version() {
-        let back = LevelStatus::of(
-            &cluster([Some(NEW), Some(NEW), Some(OLD)]),
-            directory([NEW, NEW, NEW], &[1, 1]),
+        let rolled_back = LevelStatus::new(
+            &cluster([Some(NEW_RELEASE), Some(NEW_RELEASE), Some(OLD_RELEASE)]),
+            directory([NEW_RELEASE, NEW_RELEASE, NEW_RELEASE], &[1, 1]),
         );
-        assert_eq!(back.next.unwrap().waits_for, ["n3"]);
+        assert_eq!(rolled_back.next.unwrap().waits_for, ["n3"]);
     }
 
     #[test]
     fn down_node_is_judged_by_its_last_announcement() {
-        let waits = status([Some(NEW), Some(NEW), None]);
+        let announced_old = status([Some(NEW_RELEASE), Some(NEW_RELEASE), None]);
         assert_eq!(
-            waits.summary_line(),
+            announced_old.summary_line(),
             "level 1 is in force; level 2 waits for n3, which is down: start it, or bring it back with holdfast node \
              restore n3; it needs holdfast 0.3.0 or later"
         );
-        assert_eq!(waits.nodes[2].version.as_deref(), Some("0.2.0"));
-        let knows = LevelStatus::of(&cluster([Some(NEW), Some(NEW), None]), directory([NEW; 3], &[1, 1]));
-        assert!(knows.next.unwrap().waits_for.is_empty());
+        assert_eq!(announced_old.nodes[2].version.as_deref(), Some("0.2.0"));
+        let announced_new = LevelStatus::new(
+            &cluster([Some(NEW_RELEASE), Some(NEW_RELEASE), None]),
+            directory([NEW_RELEASE; 3], &[1, 1]),
+        );
+        assert!(announced_new.next.unwrap().waits_for.is_empty());
     }
 
     #[test]
     fn down_and_running_nodes_get_different_advice() {
-        let line = status([Some(NEW), Some(OLD), None]).summary_line();
+        let line = status([Some(NEW_RELEASE), Some(OLD_RELEASE), None]).summary_line();
         let (up, down) = line.split_once("; and for ").unwrap();
         assert!(
             up.ends_with("waits for n2: install holdfast 0.3.0 there, then holdfast node restart n2"),
             "{line}"
         );
         assert!(down.starts_with("n3, which is down: start it"), "{line}");
-        let line = status([Some(NEW), Some(OLD), Some(OLD)]).summary_line();
+        let line = status([Some(NEW_RELEASE), Some(OLD_RELEASE), Some(OLD_RELEASE)]).summary_line();
         assert!(
             line.ends_with("waits for n2, n3: install holdfast 0.3.0 there, then holdfast node restart n2 n3"),
             "{line}"
@@ -431,37 +437,38 @@ mod tests {
 
     #[test]
     fn next_level_waits_until_all_groups_adopt_the_current_one() {
-        let of = |groups: &[u32]| LevelStatus::of(&cluster([Some(NEW); 3]), directory([NEW; 3], groups));
-        let behind = of(&[1, 1, 1, 0, 1, 1, 1, 0]);
-        assert_eq!(behind.groups_behind, [3, 7]);
-        assert!(!behind.is_fully_upgraded());
+        let status_with_groups =
+            |groups: &[u32]| LevelStatus::new(&cluster([Some(NEW_RELEASE); 3]), directory([NEW_RELEASE; 3], groups));
+        let lagging = status_with_groups(&[1, 1, 1, 0, 1, 1, 1, 0]);
+        assert_eq!(lagging.groups_behind, [3, 7]);
+        assert!(!lagging.is_fully_upgraded());
         assert_eq!(
-            behind.summary_line(),
+            lagging.summary_line(),
             "level 1 is allowed; groups 3, 7 have not taken it up yet"
         );
-        assert_eq!(behind.step(true), Step::Wait);
+        assert_eq!(lagging.next_step(true), Step::Wait);
         assert_eq!(
-            of(&[1, 0]).summary_line(),
+            status_with_groups(&[1, 0]).summary_line(),
             "level 1 is allowed; group 1 has not taken it up yet"
         );
-        let many = vec![0; GROUPS_NAMED_MAX + 1];
-        let all = format!("level 1 is allowed; {} groups have not taken it up yet", many.len());
-        assert_eq!(of(&many).summary_line(), all);
+        let many = vec![0; LISTED_GROUPS_MAX + 1];
+        let expected = format!("level 1 is allowed; {} groups have not taken it up yet", many.len());
+        assert_eq!(status_with_groups(&many).summary_line(), expected);
     }
 
     #[test]
     fn release_that_predates_levels_supports_none() {
-        let mut cluster = cluster([Some(NEW), Some(NEW), Some(OLD)]);
+        let mut cluster = cluster([Some(NEW_RELEASE), Some(NEW_RELEASE), Some(OLD_RELEASE)]);
         cluster.nodes[2].knows = None;
-        let status = LevelStatus::of(&cluster, directory([NEW; 3], &[1]));
+        let status = LevelStatus::new(&cluster, directory([NEW_RELEASE; 3], &[1]));
         assert_eq!(status.next.unwrap().waits_for, ["n3"]);
     }
 
     #[test]
     fn node_known_only_to_the_directory_is_included() {
-        let mut cluster = cluster([Some(NEW), Some(NEW), Some(NEW)]);
+        let mut cluster = cluster([Some(NEW_RELEASE), Some(NEW_RELEASE), Some(NEW_RELEASE)]);
         cluster.nodes.pop();
-        let status = LevelStatus::of(&cluster, directory([NEW, NEW, OLD], &[1]));
+        let status = LevelStatus::new(&cluster, directory([NEW_RELEASE, NEW_RELEASE, OLD_RELEASE], &[1]));
         assert_eq!(
             (status.nodes[2].name.as_str(), status.nodes[2].state),
             ("n3", NodeState::Down)
@@ -472,9 +479,9 @@ mod tests {
     #[test]
     fn undescribed_level_uses_the_version_of_a_supporting_node() {
         // Only n3 supports the next level, and n3 is down.
-        let mut report = directory([OLD, OLD, NEW], &[1]);
+        let mut report = directory([OLD_RELEASE, OLD_RELEASE, NEW_RELEASE], &[1]);
         report.next = None;
-        let status = LevelStatus::of(&cluster([Some(OLD), Some(OLD), None]), report);
+        let status = LevelStatus::new(&cluster([Some(OLD_RELEASE), Some(OLD_RELEASE), None]), report);
         let line = status.summary_line();
         assert!(
             line.contains("waits for n1, n2: install holdfast 0.3.0 there"),

@@ -3,52 +3,52 @@
 use std::time::Duration;
 
 /// Timeout for connecting to a node, including the TLS handshake.
-pub const CONNECT_WITHIN: Duration = Duration::from_secs(4);
+pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
 /// Timeout for a node's reply to a call. The slowest call is the check of an account.
-pub const ANSWER_WITHIN: Duration = Duration::from_secs(125);
+pub const REPLY_TIMEOUT: Duration = Duration::from_secs(125);
 /// Timeout for a node's status report.
-pub const STATUS_WITHIN: Duration = Duration::from_secs(5);
+pub const STATUS_TIMEOUT: Duration = Duration::from_secs(5);
 /// Delay before a command shows its progress.
-pub const PROGRESS_AFTER: Duration = Duration::from_secs(1);
+pub const PROGRESS_DELAY: Duration = Duration::from_secs(1);
 /// Interval between redraws of the progress line.
-pub const PROGRESS_EVERY: Duration = Duration::from_millis(120);
+pub const PROGRESS_REDRAW_INTERVAL: Duration = Duration::from_millis(120);
 /// Assumed width of a terminal that does not report one.
-pub const TERMINAL_WIDTH: u16 = 80;
+pub const TERMINAL_WIDTH_DEFAULT: u16 = 80;
 /// Minimum width of the wrapped column of a table. If less space remains, each field gets its own line.
-pub const TABLE_WRAPPED_MIN: u16 = 20;
+pub const WRAPPED_COLUMN_WIDTH_MIN: u16 = 20;
 /// Default number of delivery log records to show.
-pub const TRACE_RECORDS: usize = 100;
+pub const TRACE_RECORDS_DEFAULT: usize = 100;
 /// Maximum number of delivery log records to request.
 pub const TRACE_RECORDS_MAX: usize = 1_000;
 /// Default number of journal events to show.
-pub const EVENTS_SHOWN: u32 = 50;
+pub const EVENT_ROWS_DEFAULT: u32 = 50;
 /// Pending moves that `plan show` lists on a terminal.
-pub const PLANNED_MOVES_SHOWN: usize = 10;
+pub const PLANNED_MOVE_ROWS_MAX: usize = 10;
 /// Events requested per call.
 pub const EVENTS_PER_CALL: u32 = 500;
 /// Shown events that are remembered to avoid duplicates. This is more than nodes buffer for the journal.
-pub const EVENTS_REMEMBERED: usize = 4_000;
+pub const SEEN_EVENTS_MAX: usize = 4_000;
 /// Interval between polls for new events.
-pub const EVENTS_EVERY: Duration = Duration::from_secs(1);
+pub const EVENT_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Maximum length of a password line on standard input, in bytes.
 pub const PASSWORD_BYTES_MAX: u64 = 4_096;
 /// Accounts per call when querying their sizes.
 pub const USAGES_PER_CALL: usize = 1_000;
 /// Default number of deleted messages to show.
-pub const DELETED_SHOWN: usize = 20;
+pub const DELETED_ROWS_DEFAULT: usize = 20;
 /// Maximum folders named in one message; further folders are only counted.
-pub const FOLDERS_NAMED_MAX: usize = 5;
+pub const LISTED_FOLDERS_MAX: usize = 5;
 
 /// Interval between polls for the progress of a restore.
-pub const RESTORE_ASKED_EVERY: Duration = Duration::from_millis(200);
+pub const RESTORE_POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// How long a restore keeps polling a node that does not answer.
-pub const RESTORE_SILENT_FOR: Duration = Duration::from_secs(20);
+pub const RESTORE_REPLY_TIMEOUT: Duration = Duration::from_secs(20);
 /// Queue rows shown on a terminal.
-pub const QUEUE_ROWS_SHOWN: usize = 100;
+pub const TERMINAL_QUEUE_ROWS_MAX: usize = 100;
 /// Groups queried concurrently for the sizes of their accounts or queues. This is below a node's connection limit per client.
-pub const USAGE_CALLS_AT_ONCE: usize = 8;
+pub const USAGE_CALL_CONCURRENCY: usize = 8;
 /// Groups of an archive that are listed concurrently.
-pub const ARCHIVED_GROUPS_AT_ONCE: usize = 8;
+pub const ARCHIVE_LIST_CONCURRENCY: usize = 8;
 
 /// Mail groups of a demo. The number is small, because one machine hosts all replicas of all nodes.
 pub const DEMO_GROUPS: u32 = 16;
@@ -57,86 +57,98 @@ pub const DEMO_ACCOUNTS: u32 = 20;
 /// Maximum number of accounts in a demo. Each password is hashed at full cost.
 pub const DEMO_ACCOUNTS_MAX: u32 = 1_000;
 /// Accounts that the demo creates concurrently.
-pub const DEMO_ACCOUNTS_AT_ONCE: usize = 4;
+pub const DEMO_ACCOUNT_CONCURRENCY: usize = 4;
 /// Timeout for the nodes of a demo to become ready.
-pub const DEMO_READY_WITHIN: Duration = Duration::from_secs(180);
+pub const DEMO_READY_TIMEOUT: Duration = Duration::from_secs(180);
 /// Interval between polls of a demo's nodes while they start.
-pub const DEMO_LOOK_EVERY: Duration = Duration::from_millis(250);
+pub const DEMO_POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// Interval between status updates of a running demo.
-pub const DEMO_SHOW_EVERY: Duration = Duration::from_secs(2);
+pub const DEMO_STATUS_INTERVAL: Duration = Duration::from_secs(2);
 /// Timeout for the greeting of a listener.
-pub const DEMO_GREET_WITHIN: Duration = Duration::from_secs(3);
+pub const DEMO_GREETING_TIMEOUT: Duration = Duration::from_secs(3);
 /// Timeout for a node of a demo to stop. The node exits by itself before this timeout.
-pub const DEMO_STOP_WITHIN: Duration = Duration::from_secs(40);
+pub const DEMO_STOP_TIMEOUT: Duration = Duration::from_secs(40);
 /// Lines of a node's log that are shown when the node does not start.
 pub const DEMO_LOG_LINES: usize = 5;
 
 /// Accounts that are updated concurrently with a new default quota.
-pub const ACCOUNTS_TOLD_AT_ONCE: usize = 16;
+pub const QUOTA_UPDATE_CONCURRENCY: usize = 16;
 
 /// Attempts to find the leader of a group in order to compare its replicas.
-pub const COMPARE_TRIES: u32 = 10;
+pub const COMPARE_ATTEMPTS_MAX: u32 = 10;
 /// Delay between attempts to compare replicas.
-pub const COMPARE_AGAIN_AFTER: Duration = Duration::from_secs(1);
+pub const COMPARE_RETRY_DELAY: Duration = Duration::from_secs(1);
 /// Total time that a check waits for replicas that do not answer, over all groups. The node of such a replica may have just
 /// restarted.
-pub const MISSING_AWAITED: Duration = Duration::from_secs(5);
+pub const MISSING_REPLICA_TIMEOUT: Duration = Duration::from_secs(5);
 /// Groups that are recovered concurrently. Each recovery uses a connection, and a node accepts 16 connections per client.
-pub const GROUPS_AT_ONCE: usize = 12;
+pub const GROUP_RECOVERY_CONCURRENCY: usize = 12;
 
 /// Maximum groups named when they have not adopted a level yet; above that, only their number is shown.
-pub const GROUPS_NAMED_MAX: usize = 10;
+pub const LISTED_GROUPS_MAX: usize = 10;
 /// Timeout for groups to adopt a level. Each group does so automatically once it has a leader.
-pub const TAKEN_UP_WITHIN: Duration = Duration::from_secs(600);
+pub const LEVEL_ADOPTION_TIMEOUT: Duration = Duration::from_secs(600);
 /// Timeout for a node to serve again after its restart, and for the cluster to be ready for that restart.
-pub const RESTARTED_WITHIN: Duration = Duration::from_secs(600);
+pub const RESTART_TIMEOUT: Duration = Duration::from_secs(600);
 /// How long `status` waits for a new leader of a group whose replicas are all running.
-pub const HAND_OVER_WITHIN: Duration = Duration::from_secs(1);
+pub const LEADER_TRANSFER_TIMEOUT: Duration = Duration::from_secs(1);
 /// Interval between polls while `status` waits for a new leader.
-pub const HAND_OVER_LOOK_EVERY: Duration = Duration::from_millis(200);
+pub const LEADER_TRANSFER_POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Interval between polls while waiting for the cluster.
-pub const LOOK_EVERY: Duration = Duration::from_secs(1);
+pub const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Interval between progress polls of `backup run`.
-pub const BACKUP_LOOK_EVERY: Duration = Duration::from_millis(250);
+pub const BACKUP_POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// How long `backup run` waits without progress after an error: long enough for two other nodes to take over.
-pub const BACKUP_ERROR_AWAITED: Duration = Duration::from_secs(30);
+pub const BACKUP_ERROR_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long `backup run` waits without progress and without an error.
-pub const BACKUP_SILENCE_AWAITED: Duration = Duration::from_secs(300);
+pub const BACKUP_STALL_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// How long `certificate renew` waits for the CA. The command polls every [`POLL_INTERVAL`].
-pub const RENEWAL_WITHIN: Duration = Duration::from_secs(180);
+pub const RENEWAL_TIMEOUT: Duration = Duration::from_secs(180);
 /// Timeout for one query of `dns check`.
-pub const DNS_ANSWER_WITHIN: Duration = Duration::from_secs(4);
+pub const DNS_QUERY_TIMEOUT: Duration = Duration::from_secs(4);
 /// Retries of a failed DNS query.
 pub const DNS_RETRIES: usize = 1;
 /// Domains that `dns check` checks concurrently, each with a dozen queries.
-pub const DNS_DOMAINS_AT_ONCE: usize = 2;
+pub const DNS_DOMAIN_CONCURRENCY: usize = 2;
 /// The TTL that `dns show` gives a record, in seconds.
 pub const RECORD_TTL_S: u32 = 3_600;
 /// The TTL of records that change when nodes are added or removed, in seconds.
 pub const NODE_RECORD_TTL_S: u32 = 300;
 
 /// A certificate with less time left than this causes a warning.
-pub const CERTIFICATE_ENDS_SOON: Duration = Duration::from_secs(30 * 86_400);
+pub const CERTIFICATE_EXPIRY_WARNING_PERIOD: Duration = Duration::from_secs(30 * 86_400);
 
-const _: () = assert!(PROGRESS_EVERY.as_millis() < PROGRESS_AFTER.as_millis());
-const _: () = assert!(TABLE_WRAPPED_MIN < TERMINAL_WIDTH);
-const _: () = assert!(TRACE_RECORDS <= TRACE_RECORDS_MAX);
-const _: () = assert!(CONNECT_WITHIN.as_secs() <= STATUS_WITHIN.as_secs());
-const _: () = assert!(STATUS_WITHIN.as_secs() < ANSWER_WITHIN.as_secs());
+const _: () = assert!(PROGRESS_REDRAW_INTERVAL.as_millis() < PROGRESS_DELAY.as_millis());
+const _: () = assert!(WRAPPED_COLUMN_WIDTH_MIN < TERMINAL_WIDTH_DEFAULT);
+const _: () = assert!(TRACE_RECORDS_DEFAULT <= TRACE_RECORDS_MAX);
+const _: () = assert!(CONNECT_TIMEOUT.as_secs() <= STATUS_TIMEOUT.as_secs());
+const _: () = assert!(STATUS_TIMEOUT.as_secs() < REPLY_TIMEOUT.as_secs());
 const _: () = assert!(DEMO_ACCOUNTS <= DEMO_ACCOUNTS_MAX);
-const _: () = assert!(DEMO_LOOK_EVERY.as_millis() < DEMO_SHOW_EVERY.as_millis());
+const _: () = assert!(DEMO_POLL_INTERVAL.as_millis() < DEMO_STATUS_INTERVAL.as_millis());
 
 mail_model::limits_table!("cli":
-    CONNECT_WITHIN, ANSWER_WITHIN, STATUS_WITHIN, PROGRESS_AFTER, PROGRESS_EVERY, TERMINAL_WIDTH, TABLE_WRAPPED_MIN, TRACE_RECORDS, TRACE_RECORDS_MAX,
-    EVENTS_SHOWN, EVENTS_PER_CALL, EVENTS_REMEMBERED, EVENTS_EVERY, PASSWORD_BYTES_MAX, ARCHIVED_GROUPS_AT_ONCE,
-    DELETED_SHOWN, FOLDERS_NAMED_MAX, USAGES_PER_CALL, QUEUE_ROWS_SHOWN, USAGE_CALLS_AT_ONCE, PLANNED_MOVES_SHOWN, DEMO_GROUPS,
-    RESTORE_ASKED_EVERY, RESTORE_SILENT_FOR,
-    DEMO_ACCOUNTS, DEMO_ACCOUNTS_MAX, DEMO_ACCOUNTS_AT_ONCE, DEMO_READY_WITHIN, DEMO_LOOK_EVERY, DEMO_SHOW_EVERY,
-    DEMO_GREET_WITHIN, DEMO_STOP_WITHIN, DEMO_LOG_LINES, COMPARE_TRIES, COMPARE_AGAIN_AFTER, MISSING_AWAITED,
-    BACKUP_LOOK_EVERY, BACKUP_ERROR_AWAITED, BACKUP_SILENCE_AWAITED,
-    ACCOUNTS_TOLD_AT_ONCE, GROUPS_AT_ONCE, GROUPS_NAMED_MAX, TAKEN_UP_WITHIN,
-    RESTARTED_WITHIN, HAND_OVER_WITHIN, HAND_OVER_LOOK_EVERY, LOOK_EVERY, RENEWAL_WITHIN, CERTIFICATE_ENDS_SOON,
-    DNS_ANSWER_WITHIN, DNS_RETRIES, DNS_DOMAINS_AT_ONCE, RECORD_TTL_S, NODE_RECORD_TTL_S,
+    CONNECT_TIMEOUT as "CONNECT_WITHIN", REPLY_TIMEOUT as "ANSWER_WITHIN", STATUS_TIMEOUT as "STATUS_WITHIN",
+    PROGRESS_DELAY as "PROGRESS_AFTER", PROGRESS_REDRAW_INTERVAL as "PROGRESS_EVERY",
+    TERMINAL_WIDTH_DEFAULT as "TERMINAL_WIDTH", WRAPPED_COLUMN_WIDTH_MIN as "TABLE_WRAPPED_MIN",
+    TRACE_RECORDS_DEFAULT as "TRACE_RECORDS", TRACE_RECORDS_MAX, EVENT_ROWS_DEFAULT as "EVENTS_SHOWN", EVENTS_PER_CALL,
+    SEEN_EVENTS_MAX as "EVENTS_REMEMBERED", EVENT_POLL_INTERVAL as "EVENTS_EVERY", PASSWORD_BYTES_MAX,
+    ARCHIVE_LIST_CONCURRENCY as "ARCHIVED_GROUPS_AT_ONCE", DELETED_ROWS_DEFAULT as "DELETED_SHOWN",
+    LISTED_FOLDERS_MAX as "FOLDERS_NAMED_MAX", USAGES_PER_CALL, TERMINAL_QUEUE_ROWS_MAX as "QUEUE_ROWS_SHOWN",
+    USAGE_CALL_CONCURRENCY as "USAGE_CALLS_AT_ONCE", PLANNED_MOVE_ROWS_MAX as "PLANNED_MOVES_SHOWN", DEMO_GROUPS,
+    RESTORE_POLL_INTERVAL as "RESTORE_ASKED_EVERY", RESTORE_REPLY_TIMEOUT as "RESTORE_SILENT_FOR", DEMO_ACCOUNTS,
+    DEMO_ACCOUNTS_MAX, DEMO_ACCOUNT_CONCURRENCY as "DEMO_ACCOUNTS_AT_ONCE", DEMO_READY_TIMEOUT as "DEMO_READY_WITHIN",
+    DEMO_POLL_INTERVAL as "DEMO_LOOK_EVERY", DEMO_STATUS_INTERVAL as "DEMO_SHOW_EVERY",
+    DEMO_GREETING_TIMEOUT as "DEMO_GREET_WITHIN", DEMO_STOP_TIMEOUT as "DEMO_STOP_WITHIN", DEMO_LOG_LINES,
+    COMPARE_ATTEMPTS_MAX as "COMPARE_TRIES", COMPARE_RETRY_DELAY as "COMPARE_AGAIN_AFTER",
+    MISSING_REPLICA_TIMEOUT as "MISSING_AWAITED", BACKUP_POLL_INTERVAL as "BACKUP_LOOK_EVERY",
+    BACKUP_ERROR_TIMEOUT as "BACKUP_ERROR_AWAITED", BACKUP_STALL_TIMEOUT as "BACKUP_SILENCE_AWAITED",
+    QUOTA_UPDATE_CONCURRENCY as "ACCOUNTS_TOLD_AT_ONCE", GROUP_RECOVERY_CONCURRENCY as "GROUPS_AT_ONCE",
+    LISTED_GROUPS_MAX as "GROUPS_NAMED_MAX", LEVEL_ADOPTION_TIMEOUT as "TAKEN_UP_WITHIN",
+    RESTART_TIMEOUT as "RESTARTED_WITHIN", LEADER_TRANSFER_TIMEOUT as "HAND_OVER_WITHIN",
+    LEADER_TRANSFER_POLL_INTERVAL as "HAND_OVER_LOOK_EVERY", POLL_INTERVAL as "LOOK_EVERY",
+    RENEWAL_TIMEOUT as "RENEWAL_WITHIN", CERTIFICATE_EXPIRY_WARNING_PERIOD as "CERTIFICATE_ENDS_SOON",
+    DNS_QUERY_TIMEOUT as "DNS_ANSWER_WITHIN", DNS_RETRIES, DNS_DOMAIN_CONCURRENCY as "DNS_DOMAINS_AT_ONCE",
+    RECORD_TTL_S, NODE_RECORD_TTL_S,
 );

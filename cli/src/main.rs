@@ -12,7 +12,11 @@ fn main() -> ExitCode {
         // The reader closed the pipe, which is not an error.
         Err(error) if is_broken_pipe(&error) => ExitCode::SUCCESS,
         Err(error) => {
-            anstream::eprintln!("{}holdfast:{} {error:#}", exit::ERROR, exit::ERROR.render_reset());
+            anstream::eprintln!(
+                "{}holdfast:{} {error:#}",
+                exit::ERROR_STYLE,
+                exit::ERROR_STYLE.render_reset()
+            );
             exit::from_error(&error)
         }
     }

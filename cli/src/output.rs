@@ -14,7 +14,7 @@ use comfy_table::{Attribute, Color, ColumnConstraint, ContentArrangement, Table,
 pub(crate) use inspect::amounts::{bytes, duration};
 use serde::Serialize;
 
-use crate::limits::{TABLE_WRAPPED_MIN, TERMINAL_WIDTH};
+use crate::limits::{TERMINAL_WIDTH_DEFAULT, WRAPPED_COLUMN_WIDTH_MIN};
 
 /// The severity of a text, which selects its color.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -81,18 +81,18 @@ impl Tone {
 
 /// Text that is safe to show on a terminal: an escape character, for example, becomes `\u{1b}`.
 pub(crate) fn escaped(text: &str) -> String {
-    escaped_by(text, |letter| letter.escape_unicode().to_string())
+    escape_with(text, |character| character.escape_unicode().to_string())
 }
 
 /// Escapes control characters other than tab and line feed, and bidirectional formatting characters.
-fn escaped_by(text: &str, escape: impl Fn(char) -> String) -> String {
+fn escape_with(text: &str, escape: impl Fn(char) -> String) -> String {
     let mut safe = String::with_capacity(text.len());
-    for letter in text.chars() {
-        let reorders = matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-        if reorders || letter.is_control() && !matches!(letter, '\t' | '\n') {
-            safe.push_str(&escape(letter));
+    for character in text.chars() {
+        let is_bidi_control = matches!(character, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+        if is_bidi_control || character.is_control() && !matches!(character, '\t' | '\n') {
+            safe.push_str(&escape(character));
         } else {
-            safe.push(letter);
+            safe.push(character);
         }
     }
     safe
@@ -121,7 +121,7 @@ pub(crate) fn rows(list: &Rows<'_>) -> io::Result<()> {
         (true, false) => writeln!(out, "{}", table(list.header, list.rows, width(), has_colors()))?,
         (false, _) => {
             for row in list.rows {
-                writeln!(out, "{}", line_of(list.kind, row))?;
+                writeln!(out, "{}", format_record_line(list.kind, row))?;
             }
         }
     }
@@ -129,7 +129,7 @@ pub(crate) fn rows(list: &Rows<'_>) -> io::Result<()> {
 }
 
 /// Formats one record as a line. Replaces tabs and newlines in fields, which would look like separators.
-fn line_of(kind: Option<&str>, row: &[Cell]) -> String {
+fn format_record_line(kind: Option<&str>, row: &[Cell]) -> String {
     let fields = kind.map(Cow::from).into_iter().chain(row.iter().map(|cell| {
         let text = cell.text.replace(['\t', '\n'], " ");
         Cow::from(cell.tone.paint(&text).into_owned())
@@ -156,16 +156,16 @@ pub(crate) fn table(header: &[&str], rows: &[Vec<Cell>], width: u16, colored: bo
         table.enforce_styling();
     }
     let columns: Vec<u16> = table.column_max_content_widths();
-    let natural: usize = columns.iter().map(|column| usize::from(*column) + 2).sum();
-    let Some((widest, most)) = columns.iter().enumerate().max_by_key(|(_, column)| **column) else {
+    let natural_width: usize = columns.iter().map(|column| usize::from(*column) + 2).sum();
+    let Some((widest_index, widest_width)) = columns.iter().enumerate().max_by_key(|(_, column)| **column) else {
         return String::new();
     };
-    let others = natural - usize::from(*most) - 2;
-    if natural > usize::from(width) + 2 {
-        if others + usize::from(TABLE_WRAPPED_MIN) > usize::from(width) {
-            return records(header, rows, colored);
+    let other_columns_width = natural_width - usize::from(*widest_width) - 2;
+    if natural_width > usize::from(width) + 2 {
+        if other_columns_width + usize::from(WRAPPED_COLUMN_WIDTH_MIN) > usize::from(width) {
+            return format_as_records(header, rows, colored);
         }
-        if let Some(column) = table.column_mut(widest) {
+        if let Some(column) = table.column_mut(widest_index) {
             column.remove_constraint();
         }
         table
@@ -188,8 +188,8 @@ fn painted(text: &str, tone: Tone, colored: bool) -> comfy_table::Cell {
 }
 
 /// One line per non-empty field, with an empty line between records.
-fn records(header: &[&str], rows: &[Vec<Cell>], colored: bool) -> String {
-    let longest = header.iter().map(|name| name.len()).max().unwrap_or(0);
+fn format_as_records(header: &[&str], rows: &[Vec<Cell>], colored: bool) -> String {
+    let name_width = header.iter().map(|name| name.len()).max().unwrap_or(0);
     let record = |row: &Vec<Cell>| {
         let fields = header.iter().zip(row).filter(|(_, cell)| !cell.text.is_empty());
         let lines = fields.map(|(name, cell)| {
@@ -197,7 +197,7 @@ fn records(header: &[&str], rows: &[Vec<Cell>], colored: bool) -> String {
                 Some(style) => format!("{style}{}{style:#}", cell.text),
                 None => cell.text.clone(),
             };
-            format!("{name:longest$}  {text}")
+            format!("{name:name_width$}  {text}")
         });
         lines.collect::<Vec<_>>().join("\n")
     };
@@ -237,7 +237,7 @@ pub(crate) fn width() -> u16 {
     Table::new()
         .width()
         .filter(|width| *width > 0)
-        .unwrap_or(TERMINAL_WIDTH)
+        .unwrap_or(TERMINAL_WIDTH_DEFAULT)
 }
 
 /// Prints an empty line between two lists, on a terminal only.
@@ -255,7 +255,9 @@ pub(crate) fn gap() -> io::Result<()> {
 pub(crate) fn json<T: Serialize + ?Sized>(value: &T) -> anyhow::Result<()> {
     // The characters that need escaping occur only inside JSON strings, where the escape is equivalent.
     let text = serde_json::to_string_pretty(value)?;
-    line(&escaped_by(&text, |letter| format!("\\u{:04x}", u32::from(letter))))?;
+    line(&escape_with(&text, |character| {
+        format!("\\u{:04x}", u32::from(character))
+    }))?;
     Ok(())
 }
 
@@ -311,9 +313,9 @@ mod tests {
 
     #[test]
     fn too_wide_table_falls_back_to_one_line_per_field() {
-        let shown = table(&["NODE", "STATE", "NOTE"], &sample(), 20, false);
-        let lines: Vec<&str> = shown.lines().collect();
-        assert_eq!(lines[..4], ["NODE   n1", "STATE  up", "", "NODE   n2"], "{shown}");
+        let formatted = table(&["NODE", "STATE", "NOTE"], &sample(), 20, false);
+        let lines: Vec<&str> = formatted.lines().collect();
+        assert_eq!(lines[..4], ["NODE   n1", "STATE  up", "", "NODE   n2"], "{formatted}");
     }
 
     #[test]
@@ -335,14 +337,14 @@ mod tests {
     #[test]
     fn a_record_stays_on_one_line_of_a_pipe() {
         let row = ["a".into(), "two\nlines\tand a tab".into()];
-        assert_eq!(line_of(None, &row), "a\ttwo lines and a tab");
-        assert_eq!(line_of(Some("node"), &row[..1]), "node\ta");
+        assert_eq!(format_record_line(None, &row), "a\ttwo lines and a tab");
+        assert_eq!(format_record_line(Some("node"), &row[..1]), "node\ta");
     }
 
     #[test]
     fn bytes_are_shown_in_the_largest_unit_that_fits() {
-        let shown = [0, 1_023, 1_536, 5 << 30, u64::MAX].map(bytes);
-        assert_eq!(shown, ["0 B", "1023 B", "1.5 KiB", "5.0 GiB", "16777215.9 TiB"]);
+        let formatted = [0, 1_023, 1_536, 5 << 30, u64::MAX].map(bytes);
+        assert_eq!(formatted, ["0 B", "1023 B", "1.5 KiB", "5.0 GiB", "16777215.9 TiB"]);
     }
 
     #[test]

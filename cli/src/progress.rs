@@ -4,7 +4,7 @@
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use crate::limits::PROGRESS_EVERY;
+use crate::limits::PROGRESS_REDRAW_INTERVAL;
 
 /// A progress indicator. Hidden until [`Progress::reveal`] is called.
 pub(crate) struct Progress {
@@ -16,7 +16,7 @@ impl Progress {
     /// Creates a hidden indicator. The indicator is never shown unless `is_enabled`.
     pub(crate) fn new(is_enabled: bool) -> Self {
         let bar = ProgressBar::with_draw_target(None, ProgressDrawTarget::hidden());
-        bar.set_style(spinner());
+        bar.set_style(spinner_style());
         bar.set_message("waiting for the nodes");
         Self { bar, is_enabled }
     }
@@ -26,23 +26,23 @@ impl Progress {
         if self.is_enabled && self.bar.is_hidden() {
             // This target is hidden too if there is no terminal.
             self.bar.set_draw_target(ProgressDrawTarget::stderr());
-            self.bar.enable_steady_tick(PROGRESS_EVERY);
+            self.bar.enable_steady_tick(PROGRESS_REDRAW_INTERVAL);
         }
     }
 
     /// Sets the message for an operation of unknown length.
-    pub(crate) fn set_message(&self, what: impl Into<String>) {
-        self.bar.set_message(what.into());
+    pub(crate) fn set_message(&self, message: impl Into<String>) {
+        self.bar.set_message(message.into());
     }
 
     /// Sets the message, and shows `completed` of `total` steps.
-    pub(crate) fn set_count(&self, what: &str, done: usize, all: usize) {
-        if self.bar.length() != Some(all as u64) {
-            self.bar.set_style(counter());
-            self.bar.set_length(all as u64);
+    pub(crate) fn set_count(&self, message: &str, completed: usize, total: usize) {
+        if self.bar.length() != Some(total as u64) {
+            self.bar.set_style(counter_style());
+            self.bar.set_length(total as u64);
         }
-        self.bar.set_message(what.to_owned());
-        self.bar.set_position(done as u64);
+        self.bar.set_message(message.to_owned());
+        self.bar.set_position(completed as u64);
     }
 
     /// Hides the progress line while `write` runs.
@@ -57,11 +57,11 @@ impl Drop for Progress {
     }
 }
 
-fn spinner() -> ProgressStyle {
+fn spinner_style() -> ProgressStyle {
     ProgressStyle::with_template("{spinner} {wide_msg} {elapsed}").unwrap_or_else(|_| ProgressStyle::default_spinner())
 }
 
-fn counter() -> ProgressStyle {
+fn counter_style() -> ProgressStyle {
     let template = "{spinner} {msg} [{wide_bar}] {pos} of {len} {elapsed}";
     let style = ProgressStyle::with_template(template).unwrap_or_else(|_| ProgressStyle::default_bar());
     style.progress_chars("=> ")

@@ -265,7 +265,7 @@ impl BootstrapPlan {
     /// The shelves of `nodes` as placement sees them.
     #[must_use]
     pub fn shelf_sites(nodes: &[NodePlan]) -> Vec<ShelfSite> {
-        let of_node = |node: &NodePlan| {
+        let sites_of_node = |node: &NodePlan| {
             let id = node.id;
             let to_site = move |shelf: &ShelfPlan| ShelfSite {
                 node: id,
@@ -275,7 +275,7 @@ impl BootstrapPlan {
             };
             node.shelves.iter().map(to_site).collect::<Vec<_>>()
         };
-        nodes.iter().flat_map(of_node).collect()
+        nodes.iter().flat_map(sites_of_node).collect()
     }
 
     /// Lists the differences between a cluster file and the plan, one line each. [`crate::Inventory`] compares nodes and shelves.
@@ -294,14 +294,14 @@ impl BootstrapPlan {
     }
 
     fn check(&self) -> Result<(), PlanError> {
-        let places = self.check_nodes()?;
-        self.check_groups(&places)
+        let locations = self.check_nodes()?;
+        self.check_groups(&locations)
     }
 
     /// Checks the nodes, and returns the valid replica locations.
     fn check_nodes(&self) -> Result<BTreeSet<(NodeId, ShelfId)>, PlanError> {
         let (mut ids, mut names, mut shelves) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
-        let mut places = BTreeSet::new();
+        let mut locations = BTreeSet::new();
         for node in &self.nodes {
             if !ids.insert(node.id) || !names.insert(&node.name) {
                 return inconsistent(format!("node {} is listed twice", node.name));
@@ -310,13 +310,13 @@ impl BootstrapPlan {
                 if !shelves.insert(shelf.id) {
                     return inconsistent(format!("shelf {} is listed twice", shelf.id));
                 }
-                places.insert((node.id, shelf.id));
+                locations.insert((node.id, shelf.id));
             }
         }
-        Ok(places)
+        Ok(locations)
     }
 
-    fn check_groups(&self, places: &BTreeSet<(NodeId, ShelfId)>) -> Result<(), PlanError> {
+    fn check_groups(&self, locations: &BTreeSet<(NodeId, ShelfId)>) -> Result<(), PlanError> {
         let (mut ids, mut replicas) = (BTreeSet::new(), BTreeSet::new());
         for group in &self.groups {
             if !ids.insert(group.id) {
@@ -330,7 +330,7 @@ impl BootstrapPlan {
                 if !replicas.insert(replica.id) || replica.id >= self.next_replica {
                     return inconsistent(format!("replica id {} is or will be allocated twice", replica.id));
                 }
-                if !places.contains(&(replica.node, replica.shelf)) {
+                if !locations.contains(&(replica.node, replica.shelf)) {
                     return inconsistent(format!("replica {} is not on a shelf of its node", replica.id));
                 }
                 if !shelves.insert(replica.shelf) {

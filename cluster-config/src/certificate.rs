@@ -120,8 +120,8 @@ pub fn certificate_file_expiry(files: &CertificateFiles) -> Result<SystemTime, C
 #[must_use]
 pub fn certificate_der_expiry(certificate: &CertificateDer<'_>) -> Option<SystemTime> {
     let (_, certificate) = X509Certificate::from_der(certificate).ok()?;
-    let end = u64::try_from(certificate.validity().not_after.timestamp()).unwrap_or(0);
-    Some(UNIX_EPOCH + Duration::from_secs(end))
+    let not_after_s = u64::try_from(certificate.validity().not_after.timestamp()).unwrap_or(0);
+    Some(UNIX_EPOCH + Duration::from_secs(not_after_s))
 }
 
 fn leaf_certificate<'a>(
@@ -161,13 +161,13 @@ fn check_name_coverage(
 fn remaining_validity(file: &str, leaf: &CertificateDer<'_>, now: SystemTime) -> Result<Duration, CertificateError> {
     let (_, certificate) = X509Certificate::from_der(leaf).map_err(|error| unusable(file, error))?;
     let now = now.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
-    let second = |time: i64| u64::try_from(time).unwrap_or(0);
+    let unsigned_seconds = |time: i64| u64::try_from(time).unwrap_or(0);
     let validity = certificate.validity();
-    if now < second(validity.not_before.timestamp()) {
+    if now < unsigned_seconds(validity.not_before.timestamp()) {
         return Err(CertificateError::NotYetValid { file: file.to_owned() });
     }
-    match second(validity.not_after.timestamp()).checked_sub(now) {
-        Some(left) => Ok(Duration::from_secs(left)),
+    match unsigned_seconds(validity.not_after.timestamp()).checked_sub(now) {
+        Some(remaining_s) => Ok(Duration::from_secs(remaining_s)),
         None => Err(CertificateError::Expired { file: file.to_owned() }),
     }
 }

@@ -300,11 +300,11 @@ impl ClusterConfig {
     /// The origin of the service page, such as `https://mail.example.org`; `None` if no node serves the page.
     #[must_use]
     pub fn page_origin(&self) -> Option<String> {
-        let at = self
+        let binding = self
             .nodes
             .iter()
             .find_map(|node| node.listeners.get(&Listener::Https))?;
-        Some(https_origin(&self.service.names[0], at.port))
+        Some(https_origin(&self.service.names[0], binding.port))
     }
 
     /// Whether this administrator's certificate is no longer accepted.
@@ -337,13 +337,13 @@ impl ClusterConfig {
             return self.check_acme_files(acme, now).map(|()| None);
         }
         let Some(files) = &self.service.certificate else {
-            let mut of_nodes = self.nodes.iter().map(|node| self.service_certificate(node));
-            let end = of_nodes.find_map(|files| certificate_file_expiry(&files).ok());
-            return Ok(end.map(|end| end.duration_since(now).unwrap_or_default()));
+            let mut node_certificates = self.nodes.iter().map(|node| self.service_certificate(node));
+            let expiry = node_certificates.find_map(|files| certificate_file_expiry(&files).ok());
+            return Ok(expiry.map(|expiry| expiry.duration_since(now).unwrap_or_default()));
         };
         let names = [self.service.certificate_names(), self.service.policy_hosts()].concat();
-        let checked = check_service_certificate(files, &names, now);
-        checked.map(Some).map_err(|errors| ConfigError::Problems {
+        let result = check_service_certificate(files, &names, now);
+        result.map(Some).map_err(|errors| ConfigError::Problems {
             file: self.file.clone(),
             problems: errors.iter().map(Problem::of_certificate).collect(),
         })
@@ -365,21 +365,21 @@ impl ClusterConfig {
     }
 
     fn check_acme_files(&self, acme: &AcmeConfig, now: SystemTime) -> Result<(), ConfigError> {
-        let own = self.service.certificate.as_ref();
-        let errors = own.and_then(|files| check_service_certificate(files, &[], now).err());
+        let operator_certificate = self.service.certificate.as_ref();
+        let errors = operator_certificate.and_then(|files| check_service_certificate(files, &[], now).err());
         let errors = errors.iter().flatten().filter(|error| error.is_fatal());
         let root = acme.root.as_deref().and_then(|root| crate::tls::roots(root).err());
         let root = root.map(|error| Problem {
             line: None,
             key: "acme: root".to_owned(),
-            what: error.to_string(),
+            description: error.to_string(),
             advice: "specify a PEM file with the root certificate of the CA".to_owned(),
         });
         let binding = acme.binding.as_ref().and_then(|binding| binding.key().err());
         let binding = binding.map(|error| Problem {
             line: None,
             key: "acme: eab_key_file".to_owned(),
-            what: error.to_string(),
+            description: error.to_string(),
             advice: "write the HMAC key from your CA into that file on every node".to_owned(),
         });
         let (file, problems) = (
@@ -427,10 +427,10 @@ impl NodeConfig {
     }
 
     fn as_peer(&self) -> Option<Peer> {
-        self.listeners.get(&Listener::Quic).map(|at| Peer {
+        self.listeners.get(&Listener::Quic).map(|binding| Peer {
             name: self.name.clone(),
             host: self.host.clone(),
-            port: at.port,
+            port: binding.port,
         })
     }
 }

@@ -11,9 +11,9 @@ use mail_model::Domain;
 
 use crate::limits::{DEMO_NODES_MAX, DEMO_PORT_STEP, DEMO_SHELVES_MAX, GROUPS_MAX};
 
-const ZONE: &str = "zone = \"mail.demo.test\"\n";
+const ZONE_LINE: &str = "zone = \"mail.demo.test\"\n";
 /// The zone line for a demo with a relay. This zone contains the DKIM records of the demo's domain.
-const ZONE_WITH_RELAY: &str = "zone = \"demo.test\" # for --relay\n";
+const RELAY_ZONE_LINE: &str = "zone = \"demo.test\" # for --relay\n";
 /// Markers around the tables of a relay.
 const RELAY_MARKERS: [&str; 2] = [
     "\n# From here: holdfast demo --relay\n",
@@ -75,7 +75,7 @@ pub fn cluster_file(shape: &DemoShape) -> Result<String, DemoError> {
     let mut text = format!(
         "# A demo cluster: every node on this machine, nothing reachable from outside.\n\n\
          [cluster]\nname = \"demo\"\ngroups = {}\n\n[service]\nnames = [\"localhost\", \"mail.demo.test\"]\n\
-         {ZONE}web = true\n\n\
+         {ZONE_LINE}web = true\n\n\
          [mta_sts]\ndomains = [\"demo.test\"]\nmode = \"enforce\"\n# The MX host without and with --relay.\n\
          mx = [\"mx.mail.demo.test\", \"mx.demo.test\"]\n\n\
          [limits]\n# It shares its disk with all that is on this machine.\nshelf_full_percent = 99\n",
@@ -116,7 +116,7 @@ impl FromStr for Relay {
         };
         let address = text.parse::<SocketAddr>().ok();
         match address
-            .map(|at| (at.ip().to_string(), at.port()))
+            .map(|socket_address| (socket_address.ip().to_string(), socket_address.port()))
             .or_else(parse_host_name)
         {
             Some((host, port @ 1..)) => Ok(Self { host, port }),
@@ -128,13 +128,13 @@ impl FromStr for Relay {
 /// Sets or removes the relay in the text of a demo's cluster file. Leaves everything else unchanged.
 #[must_use]
 pub fn with_relay(text: &str, relay: Option<&Relay>) -> String {
-    let [from, to] = RELAY_MARKERS;
-    let plain = strip_marked_section(text, RELAY_MARKERS).replace(ZONE_WITH_RELAY, ZONE);
+    let [start_marker, end_marker] = RELAY_MARKERS;
+    let without_relay = strip_marked_section(text, RELAY_MARKERS).replace(RELAY_ZONE_LINE, ZONE_LINE);
     match relay {
-        None => plain,
+        None => without_relay,
         Some(Relay { host, port }) => format!(
-            "{}{from}[[outbound.smarthost]]\nhost = \"{host}\"\nport = {port}\ntls = \"optional\"\n{to}",
-            plain.replace(ZONE, ZONE_WITH_RELAY)
+            "{}{start_marker}[[outbound.smarthost]]\nhost = \"{host}\"\nport = {port}\ntls = \"optional\"\n{end_marker}",
+            without_relay.replace(ZONE_LINE, RELAY_ZONE_LINE)
         ),
     }
 }
@@ -142,21 +142,22 @@ pub fn with_relay(text: &str, relay: Option<&Relay>) -> String {
 /// Adds sender checks that use this resolver to the text of a demo's cluster file, or removes them.
 #[must_use]
 pub fn with_screening(text: &str, resolver: Option<SocketAddr>) -> String {
-    let ([from, to], plain) = (SCREENING_MARKERS, strip_marked_section(text, SCREENING_MARKERS));
+    let ([start_marker, end_marker], without_screening) =
+        (SCREENING_MARKERS, strip_marked_section(text, SCREENING_MARKERS));
     match resolver {
-        None => plain,
+        None => without_screening,
         Some(resolver) => format!(
-            "{plain}{from}[inbound]\nresolvers = [\"{resolver}\"]\n\
-             block_list = [{{ name = \"demo\", zone = \"{BLOCK_LIST_ZONE}\", action = \"refuse\" }}]\n{to}"
+            "{without_screening}{start_marker}[inbound]\nresolvers = [\"{resolver}\"]\n\
+             block_list = [{{ name = \"demo\", zone = \"{BLOCK_LIST_ZONE}\", action = \"refuse\" }}]\n{end_marker}"
         ),
     }
 }
 
 /// Returns `text` without the two markers and the text between them.
-fn strip_marked_section(text: &str, [from, to]: [&str; 2]) -> String {
+fn strip_marked_section(text: &str, [start_marker, end_marker]: [&str; 2]) -> String {
     let parts = text
-        .split_once(from)
-        .and_then(|(front, rest)| Some([front, rest.split_once(to)?.1]));
+        .split_once(start_marker)
+        .and_then(|(prefix, rest)| Some([prefix, rest.split_once(end_marker)?.1]));
     parts.map_or_else(|| text.to_owned(), |parts| parts.concat())
 }
 
@@ -219,16 +220,16 @@ mod tests {
         };
         let plain = cluster_file(&shape).unwrap();
         let mut text = plain.clone();
-        for (written, host, port) in [("Relay.example.:25", "relay.example", 25), ("[::1]:2525", "::1", 2_525)] {
-            text = with_relay(&text, Some(&written.parse().unwrap()));
+        for (relay_text, host, port) in [("Relay.example.:25", "relay.example", 25), ("[::1]:2525", "::1", 2_525)] {
+            text = with_relay(&text, Some(&relay_text.parse().unwrap()));
             let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &text).unwrap();
             let relays = config.outbound.unwrap().smarthosts;
             assert!(matches!(&relays[..], [relay] if relay.name() == host && relay.port == port));
             assert_eq!(config.service.zone.unwrap().as_str(), "demo.test");
         }
         assert_eq!(with_relay(&format!("{text}# mine\n"), None), format!("{plain}# mine\n"));
-        for wrong in ["relay", "relay:0", "relay:smtp", "::1:25", "a\"b:25", ":25"] {
-            assert!(wrong.parse::<Relay>().is_err(), "{wrong}");
+        for invalid in ["relay", "relay:0", "relay:smtp", "::1:25", "a\"b:25", ":25"] {
+            assert!(invalid.parse::<Relay>().is_err(), "{invalid}");
         }
     }
 
@@ -241,12 +242,13 @@ mod tests {
             base_port: 1,
         };
         let (plain, resolver) = (cluster_file(&shape).unwrap(), "127.0.0.1:54".parse().ok());
-        let both = |text: &str| with_screening(&with_relay(text, "relay:25".parse().ok().as_ref()), resolver);
-        let text = both(&plain);
+        let with_both_options =
+            |text: &str| with_screening(&with_relay(text, "relay:25".parse().ok().as_ref()), resolver);
+        let text = with_both_options(&plain);
         let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &text).unwrap();
         assert_eq!(config.inbound.unwrap().resolvers, Vec::from_iter(resolver));
         assert_eq!(config.service.verified_mx_host().unwrap().as_str(), "mx.demo.test");
-        assert_eq!(both(&text), text);
+        assert_eq!(with_both_options(&text), text);
         assert_eq!(with_screening(&with_relay(&text, None), None), plain);
     }
 

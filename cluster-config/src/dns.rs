@@ -19,7 +19,7 @@ pub const MX_PREFERENCE: u16 = 10;
 
 /// The SRV records of a mail domain (RFC 6186, RFC 8314 section 5.1, Outlook's autodiscover): name, listener and priority.
 /// Clients prefer the lowest priority, so IMAP comes before POP3, and TLS before STARTTLS.
-pub const SERVICES: [(&str, Listener, u16); 7] = [
+pub const SRV_SERVICES: [(&str, Listener, u16); 7] = [
     ("_submissions._tcp", Listener::Submissions, 0),
     ("_submission._tcp", Listener::Submission, 10),
     ("_imaps._tcp", Listener::Imaps, 0),
@@ -65,8 +65,8 @@ pub fn nodes_offering<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Ve
 pub fn advertised_nodes<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n PublicNode> {
     let rank = |node: &PublicNode| (!node.is_healthy, node.is_healthy && node.is_drained);
     let mut nodes = nodes_offering(nodes, listeners);
-    let best = nodes.iter().map(|node| rank(node)).min();
-    nodes.retain(|node| Some(rank(node)) == best);
+    let best_rank = nodes.iter().map(|node| rank(node)).min();
+    nodes.retain(|node| Some(rank(node)) == best_rank);
     nodes
 }
 
@@ -85,8 +85,8 @@ pub fn ports(nodes: &[&PublicNode], listener: Listener) -> BTreeSet<u16> {
 /// Whether `name` is `zone`, or lies below it.
 #[must_use]
 pub fn is_within_zone(name: &str, zone: &Domain) -> bool {
-    let front = name.strip_suffix(zone.as_str());
-    front.is_some_and(|front| front.is_empty() || front.ends_with('.'))
+    let prefix = name.strip_suffix(zone.as_str());
+    prefix.is_some_and(|prefix| prefix.is_empty() || prefix.ends_with('.'))
 }
 
 impl crate::ServiceConfig {
@@ -116,9 +116,10 @@ impl ServiceConfig {
     /// The listeners that a name serves: the listeners of the name's roles, or of all roles if the name has no role.
     #[must_use]
     pub fn listeners_of(&self, name: &Domain) -> Vec<Listener> {
-        let has = |role: &MailRole| self.role_names.get(role).is_some_and(|names| names.contains(name));
-        let is_general = !MailRole::ALL.iter().any(has);
-        let is_served = |listener: &Listener| MailRole::of(*listener).is_some_and(|role| is_general || has(&role));
+        let has_role = |role: &MailRole| self.role_names.get(role).is_some_and(|names| names.contains(name));
+        let is_general = !MailRole::ALL.iter().any(has_role);
+        let is_served =
+            |listener: &Listener| MailRole::for_listener(*listener).is_some_and(|role| is_general || has_role(&role));
         Listener::ALL.into_iter().filter(is_served).collect()
     }
 
@@ -126,13 +127,13 @@ impl ServiceConfig {
     /// alias, which RFC 2782 forbids as a target.
     #[must_use]
     pub fn srv_target(&self, listener: Listener) -> &Domain {
-        let own = MailRole::of(listener).and_then(|role| self.role_names.get(&role));
-        let names = || own.into_iter().flatten().chain(&self.names);
-        let inside = names().find(|name| {
+        let role_specific = MailRole::for_listener(listener).and_then(|role| self.role_names.get(&role));
+        let names = || role_specific.into_iter().flatten().chain(&self.names);
+        let name_in_zone = names().find(|name| {
             self.zone
                 .as_ref()
                 .is_some_and(|zone| is_within_zone(name.as_str(), zone))
         });
-        inside.or_else(|| names().next()).unwrap_or(&self.names[0])
+        name_in_zone.or_else(|| names().next()).unwrap_or(&self.names[0])
     }
 }

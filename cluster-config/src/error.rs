@@ -13,7 +13,7 @@ pub struct Problem {
     /// The key, as `node n1: shelf sun0: path`.
     pub key: String,
     /// The description of the problem.
-    pub what: String,
+    pub description: String,
     /// The suggested fix.
     pub advice: String,
 }
@@ -41,7 +41,12 @@ pub enum ConfigError {
 
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { key, what, advice, .. } = self;
+        let Self {
+            key,
+            description: what,
+            advice,
+            ..
+        } = self;
         if !key.is_empty() {
             write!(f, "{key}: ")?;
         }
@@ -67,7 +72,7 @@ impl Problem {
         Self {
             line: None,
             key: "service: certificate".to_owned(),
-            what: error.to_string(),
+            description: error.to_string(),
             advice: advice.to_owned(),
         }
     }
@@ -81,6 +86,6 @@ fn format_problems(file: &std::path::Path, problems: &[Problem]) -> String {
     let lines = lines.collect::<Vec<_>>().join("\n");
     match problems.len() {
         0 | 1 => lines,
-        many => format!("{many} problems in the cluster file:\n{lines}"),
+        count => format!("{count} problems in the cluster file:\n{lines}"),
     }
 }

@@ -84,9 +84,9 @@ pub struct FilterConfig {
     /// The timeout for the filter's verdict on one message, across all hosts.
     pub timeout: Duration,
     /// How a message is handled if the filter gives no verdict.
-    pub when_absent: WhenAbsent,
+    pub on_unavailable: WhenAbsent,
     /// The strongest action that the filter's verdict may cause.
-    pub at_most: AtMost,
+    pub max_action: AtMost,
     /// The spamd score at or above which a message is rejected.
     pub refuse_score: Option<u32>,
     /// Messages above this size in bytes skip the filter.
@@ -196,10 +196,10 @@ words! {
 impl InboundConfig {
     /// Checks the files that `[inbound]` names. A missing list is not an error: another program may write the list later.
     pub(crate) fn file_problems(&self) -> Vec<Problem> {
-        let problem = |key: String, what: String, advice: &str| Problem {
+        let problem = |key: String, detail: String, advice: &str| Problem {
             line: None,
             key,
-            what,
+            description: detail,
             advice: advice.to_owned(),
         };
         let passwords = self.filters.iter().filter_map(|filter| {

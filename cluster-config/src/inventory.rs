@@ -104,7 +104,7 @@ pub struct InventoryError {
 impl Inventory {
     /// The inventory of a newly bootstrapped cluster.
     #[must_use]
-    pub fn of(plan: &BootstrapPlan) -> Self {
+    pub fn from_plan(plan: &BootstrapPlan) -> Self {
         let shelf = |shelf: &ShelfPlan| ShelfEntry {
             id: shelf.id,
             name: shelf.name.clone(),
@@ -133,14 +133,14 @@ impl Inventory {
     /// When the file is unreadable or damaged.
     pub fn load(dir: &Path) -> Result<Option<Self>, InventoryError> {
         let file = dir.join(INVENTORY_FILE);
-        let read = match text::read_file(&file) {
+        let result = match text::read_file(&file) {
             Ok(text) => toml::from_str(&text)
                 .map(Some)
                 .map_err(|error| error.message().to_owned()),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
             Err(error) => Err(error.to_string()),
         };
-        read.map_err(|detail| InventoryError { file, detail })
+        result.map_err(|detail| InventoryError { file, detail })
     }
 
     /// Loads the file in `dir` if it belongs to the cluster of `plan`, else returns the plan's initial inventory.
@@ -149,7 +149,7 @@ impl Inventory {
     /// When the file is unreadable or damaged.
     pub fn load_or(dir: &Path, plan: &BootstrapPlan) -> Result<Self, InventoryError> {
         let saved = Self::load(dir)?.filter(|saved| saved.cluster == plan.cluster);
-        Ok(saved.unwrap_or_else(|| Self::of(plan)))
+        Ok(saved.unwrap_or_else(|| Self::from_plan(plan)))
     }
 
     /// The text of the file.
@@ -172,10 +172,10 @@ impl Inventory {
         } else {
             (self.clone(), received)
         };
-        for former in &older.removed {
-            if !newer.has_removed(former.id) {
-                newer.nodes.retain(|node| node.id != former.id);
-                newer.removed.push(former.clone());
+        for removed_node in &older.removed {
+            if !newer.has_removed(removed_node.id) {
+                newer.nodes.retain(|node| node.id != removed_node.id);
+                newer.removed.push(removed_node.clone());
             }
         }
         for key in &older.keys {
@@ -188,7 +188,7 @@ impl Inventory {
         let removed = &newer.removed;
         newer
             .keys
-            .retain(|key| removed.iter().all(|former| former.id != key.node));
+            .retain(|key| removed.iter().all(|removed_node| removed_node.id != key.node));
         newer.keys.sort_by_key(|key| key.node);
         newer.is_as_founded &= older.is_as_founded;
         newer
@@ -255,7 +255,7 @@ impl NodeEntry {
 impl ShelfEntry {
     /// A shelf as the cluster file describes it.
     #[must_use]
-    pub fn of(id: ShelfId, dir: &ShelfDir) -> Self {
+    pub fn from_config(id: ShelfId, dir: &ShelfDir) -> Self {
         Self {
             id,
             name: dir.name.to_string(),
@@ -268,8 +268,8 @@ impl ShelfEntry {
 impl NodeEndpoint {
     /// The address from the cluster file.
     #[must_use]
-    pub fn of(node: &NodeConfig) -> Self {
-        let port = |listener| node.listeners.get(&listener).map(|at| at.port);
+    pub fn from_config(node: &NodeConfig) -> Self {
+        let port = |listener| node.listeners.get(&listener).map(|binding| binding.port);
         Self {
             host: node.host.clone(),
             node_port: port(Listener::Quic),

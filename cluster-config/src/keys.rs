@@ -55,13 +55,13 @@ impl<'a> Lineage<'a> {
     /// Reads the certificates at the head of a chain that name the same node. Verifies nothing. Returns `None` if the first
     /// certificate names no node, or if there are too many certificates.
     #[must_use]
-    pub fn of(chain: &'a [CertificateDer<'_>]) -> Option<Self> {
+    pub fn from_chain(chain: &'a [CertificateDer<'_>]) -> Option<Self> {
         let node = tls::peer_node(chain).ok()?;
-        let own = chain
+        let node_certificates = chain
             .chunks(1)
-            .take_while(|one| tls::peer_node(one).is_ok_and(|named| named == node));
-        let read = own.map(|one| Some(X509Certificate::from_der(&one[0]).ok()?.1));
-        let mut certificates: Vec<_> = read.take(KEY_RENEWALS_MAX as usize + 2).collect::<Option<_>>()?;
+            .take_while(|certificate| tls::peer_node(certificate).is_ok_and(|named_node| named_node == node));
+        let parsed = node_certificates.map(|certificate| Some(X509Certificate::from_der(&certificate[0]).ok()?.1));
+        let mut certificates: Vec<_> = parsed.take(KEY_RENEWALS_MAX as usize + 2).collect::<Option<_>>()?;
         certificates.reverse();
         let lineage = Self { node, certificates };
         (lineage.renewals() <= KEY_RENEWALS_MAX).then_some(lineage)
@@ -116,9 +116,10 @@ impl<'a> Lineage<'a> {
     /// Whether this lineage is accepted, given the node's `registered` key. TLS must also verify the chain.
     #[must_use]
     pub fn is_accepted(&self, registered: &KeyEntry) -> bool {
-        let at_renewal = self.certificates.get(registered.renewals as usize);
-        let contains = at_renewal.is_some_and(|at_renewal| fingerprint(at_renewal) == registered.fingerprint);
-        self.admission() > registered.admission || self.admission() == registered.admission && contains
+        let registered_certificate = self.certificates.get(registered.renewals as usize);
+        let contains_registered_key = registered_certificate
+            .is_some_and(|registered_certificate| fingerprint(registered_certificate) == registered.fingerprint);
+        self.admission() > registered.admission || self.admission() == registered.admission && contains_registered_key
     }
 
     fn current(&self) -> &X509Certificate<'a> {
@@ -150,7 +151,7 @@ impl KnownKeys {
     /// Whether to accept a chain that TLS has verified. For a node without a registered key, the CA's signature is enough.
     #[must_use]
     pub fn accepts(&self, chain: &[CertificateDer<'_>]) -> bool {
-        Lineage::of(chain).is_some_and(|lineage| {
+        Lineage::from_chain(chain).is_some_and(|lineage| {
             self.registered_key(&lineage)
                 .is_none_or(|registered| lineage.is_accepted(&registered))
         })

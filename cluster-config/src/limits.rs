@@ -5,7 +5,7 @@ use mail_model::limits::MESSAGE_BYTES_MAX;
 /// Maximum size of a cluster file, certificate or list. A cluster file with hundreds of nodes is far smaller.
 pub const FILE_BYTES_MAX: u64 = 4 << 20;
 /// Maximum number of invalid keys in a cluster file that one run reports. Each reported key takes one more pass over the file.
-pub const WRONG_KEYS_MAX: usize = 100;
+pub const INVALID_KEYS_MAX: usize = 100;
 
 /// Maximum length of a node, shelf or cluster name. Names appear in table columns, file names and metric labels.
 pub const NAME_BYTES_MAX: usize = 32;
@@ -28,7 +28,7 @@ pub const GROUPS_MAX: u32 = 1_024;
 /// Default message size limit, in bytes.
 pub const MESSAGE_BYTES_DEFAULT: u64 = 64 << 20;
 /// Lowest allowed message size limit. RFC 5321 section 4.5.3.1.7 requires 64 kB, and mail with one photo needs more.
-pub const MESSAGE_BYTES_LOW: u64 = 1 << 20;
+pub const MESSAGE_SIZE_LIMIT_MIN_BYTES: u64 = 1 << 20;
 
 /// Default days to retain the delivery log.
 pub const DELIVERY_LOG_DAYS_DEFAULT: u32 = 30;
@@ -45,9 +45,9 @@ pub const REMOVED_MAIL_DAYS_MAX: u32 = 3_650;
 /// space is reserved for deletion, which has to write first, and for compaction.
 pub const SHELF_FULL_PERCENT_DEFAULT: u32 = 95;
 /// Lowest allowed `shelf_full_percent`.
-pub const SHELF_FULL_PERCENT_LOW: u32 = 50;
+pub const SHELF_FULL_PERCENT_MIN: u32 = 50;
 /// Highest allowed `shelf_full_percent`.
-pub const SHELF_FULL_PERCENT_HIGH: u32 = 99;
+pub const SHELF_FULL_PERCENT_MAX: u32 = 99;
 
 /// Default seconds that a shelf must stay healthy after a problem before it leads groups again. Each relapse within an hour
 /// doubles the time, up to a factor of sixteen.
@@ -63,7 +63,7 @@ pub const REPLACE_AFTER_S_MAX: u32 = 30 * 86_400;
 /// Default limit on concurrent mail client connections per node.
 pub const CONNECTIONS_DEFAULT: u32 = 16_384;
 /// Highest allowed connection limit. Each connection needs file descriptors and memory.
-pub const CONNECTIONS_HIGH: u32 = 131_072;
+pub const CONNECTION_LIMIT_MAX: u32 = 131_072;
 /// Default limit on concurrent connections per client address. A webmail server or a NAT has many users.
 pub const CONNECTIONS_PER_CLIENT_DEFAULT: u32 = 256;
 /// Default limit on new connections per client address and second: more than a busy relay opens.
@@ -74,7 +74,7 @@ pub const RECIPIENTS_PER_HOUR_DEFAULT: u32 = 1_000;
 /// Default limit on remote recipients per day for one account or host.
 pub const RECIPIENTS_PER_DAY_DEFAULT: u32 = 5_000;
 /// Highest allowed hourly or daily recipient limit.
-pub const RECIPIENTS_HIGH: u32 = 1_000_000_000;
+pub const RECIPIENT_LIMIT_MAX: u32 = 1_000_000_000;
 
 /// Maximum number of block lists, of subscriptions, of filters, and of hosts of one filter.
 pub const INBOUND_TABLES_MAX: usize = 8;
@@ -112,7 +112,7 @@ pub const KEY_RENEWALS_MAX: u32 = 150;
 /// Maximum size of an admin API request.
 pub const CALL_BYTES_MAX: usize = 1 << 20;
 /// Maximum size of a message for `holdfast filter test`. The node holds the whole message in memory.
-pub const TRIED_BYTES_MAX: usize = 32 << 20;
+pub const FILTER_TEST_BYTES_MAX: usize = 32 << 20;
 /// Maximum size of an admin API reply.
 pub const REPLY_BYTES_MAX: usize = 32 << 20;
 
@@ -147,9 +147,9 @@ pub const DEMO_SHELVES_MAX: u16 = 8;
 pub const PASSWORD_LENGTH_MIN: usize = 8;
 
 /// Maximum lifetime of a `holdfast sign-in` link, in minutes.
-pub const PASS_MINUTES_MAX: u64 = 720;
+pub const SIGN_IN_TOKEN_MINUTES_MAX: u64 = 720;
 /// Seconds by which the clock of the tool that creates a sign-in link may be ahead.
-pub const PASS_CLOCK_SLACK_S: u64 = 300;
+pub const SIGN_IN_CLOCK_SKEW_S: u64 = 300;
 /// Default seconds for which senders cache the cluster's MTA-STS policy: a week.
 pub const MTA_STS_AGE_S_DEFAULT: u32 = 604_800;
 /// Maximum `max_age` of an MTA-STS policy, as set by RFC 8461.
@@ -158,12 +158,14 @@ pub const MTA_STS_AGE_S_MAX: u32 = 31_557_600;
 pub const MTA_STS_MX_MAX: usize = 24;
 
 const _: () = assert!(GROUPS_DEFAULT <= GROUPS_MAX);
-const _: () = assert!(MESSAGE_BYTES_LOW <= MESSAGE_BYTES_DEFAULT && MESSAGE_BYTES_DEFAULT <= MESSAGE_BYTES_MAX);
+const _: () =
+    assert!(MESSAGE_SIZE_LIMIT_MIN_BYTES <= MESSAGE_BYTES_DEFAULT && MESSAGE_BYTES_DEFAULT <= MESSAGE_BYTES_MAX);
 const _: () = assert!(0 < REPLACE_AFTER_S_DEFAULT && REPLACE_AFTER_S_DEFAULT <= REPLACE_AFTER_S_MAX);
 const _: () = assert!(0 < SHELF_PROBATION_S_DEFAULT && SHELF_PROBATION_S_DEFAULT <= SHELF_PROBATION_S_MAX);
-const _: () = assert!(SHELF_FULL_PERCENT_LOW <= SHELF_FULL_PERCENT_DEFAULT);
-const _: () = assert!(SHELF_FULL_PERCENT_DEFAULT <= SHELF_FULL_PERCENT_HIGH && SHELF_FULL_PERCENT_HIGH < 100);
-const _: () = assert!(CONNECTIONS_PER_CLIENT_DEFAULT < CONNECTIONS_DEFAULT && CONNECTIONS_DEFAULT <= CONNECTIONS_HIGH);
+const _: () = assert!(SHELF_FULL_PERCENT_MIN <= SHELF_FULL_PERCENT_DEFAULT);
+const _: () = assert!(SHELF_FULL_PERCENT_DEFAULT <= SHELF_FULL_PERCENT_MAX && SHELF_FULL_PERCENT_MAX < 100);
+const _: () =
+    assert!(CONNECTIONS_PER_CLIENT_DEFAULT < CONNECTIONS_DEFAULT && CONNECTIONS_DEFAULT <= CONNECTION_LIMIT_MAX);
 const _: () = assert!(CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT <= CONNECTIONS_PER_CLIENT_DEFAULT);
 const _: () = assert!(DELIVERY_LOG_DAYS_DEFAULT <= DELIVERY_LOG_DAYS_MAX);
 const _: () = assert!(0 < REMOVED_MAIL_DAYS_DEFAULT && REMOVED_MAIL_DAYS_DEFAULT <= REMOVED_MAIL_DAYS_MAX);
@@ -171,19 +173,20 @@ const _: () = assert!((DEMO_NODES_MAX as usize) <= NODES_MAX && (DEMO_SHELVES_MA
 const _: () = assert!(DEMO_PORT_STEP > 995, "the ports of two demo nodes must not overlap");
 
 mail_model::limits_table!("cluster-config":
-    FILE_BYTES_MAX, NAME_BYTES_MAX, NODES_MAX, SHELVES_PER_NODE_MAX, GROUPS_DEFAULT, GROUPS_MAX, MESSAGE_BYTES_DEFAULT, MESSAGE_BYTES_LOW, DELIVERY_LOG_DAYS_DEFAULT,
-    DELIVERY_LOG_DAYS_MAX, REMOVED_MAIL_DAYS_DEFAULT, REMOVED_MAIL_DAYS_MAX,
-    SHELF_FULL_PERCENT_DEFAULT, SHELF_FULL_PERCENT_LOW, SHELF_FULL_PERCENT_HIGH,
-    SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX,
-    CONNECTIONS_DEFAULT, CONNECTIONS_HIGH, CONNECTIONS_PER_CLIENT_DEFAULT, CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT,
-    RESTORED_DAYS_DEFAULT, RESTORED_DAYS_MAX,
-    SOCKET_PATH_BYTES_MAX, GROUP_NAME_BYTES_MAX, CALL_BYTES_MAX, TRIED_BYTES_MAX, REPLY_BYTES_MAX, DEMO_PORT_STEP, DEMO_NODES_MAX,
-    UNDELIVERABLE_DAYS_DEFAULT, UNDELIVERABLE_DAYS_MAX, UNDELIVERABLE_BYTES_DEFAULT,
+    FILE_BYTES_MAX, NAME_BYTES_MAX, NODES_MAX, SHELVES_PER_NODE_MAX, GROUPS_DEFAULT, GROUPS_MAX, MESSAGE_BYTES_DEFAULT,
+    MESSAGE_SIZE_LIMIT_MIN_BYTES as "MESSAGE_BYTES_LOW", DELIVERY_LOG_DAYS_DEFAULT, DELIVERY_LOG_DAYS_MAX,
+    REMOVED_MAIL_DAYS_DEFAULT, REMOVED_MAIL_DAYS_MAX, SHELF_FULL_PERCENT_DEFAULT,
+    SHELF_FULL_PERCENT_MIN as "SHELF_FULL_PERCENT_LOW", SHELF_FULL_PERCENT_MAX as "SHELF_FULL_PERCENT_HIGH",
+    SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX, CONNECTIONS_DEFAULT,
+    CONNECTION_LIMIT_MAX as "CONNECTIONS_HIGH", CONNECTIONS_PER_CLIENT_DEFAULT,
+    CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT, RESTORED_DAYS_DEFAULT, RESTORED_DAYS_MAX, SOCKET_PATH_BYTES_MAX,
+    GROUP_NAME_BYTES_MAX, CALL_BYTES_MAX, FILTER_TEST_BYTES_MAX as "TRIED_BYTES_MAX", REPLY_BYTES_MAX, DEMO_PORT_STEP,
+    DEMO_NODES_MAX, UNDELIVERABLE_DAYS_DEFAULT, UNDELIVERABLE_DAYS_MAX, UNDELIVERABLE_BYTES_DEFAULT,
     UNDELETE_DAYS_DEFAULT, UNDELETE_DAYS_MAX, DELETED_ROWS_MAX, DELETED_TEXT_CHARS_MAX,
-    PASS_MINUTES_MAX, PASS_CLOCK_SLACK_S, PASSWORD_LENGTH_MIN,
-    DEMO_SHELVES_MAX, WRONG_KEYS_MAX, SHELF_WEIGHT_DEFAULT, SHELF_WEIGHT_MAX, KEY_RENEWALS_MAX,
+    SIGN_IN_TOKEN_MINUTES_MAX as "PASS_MINUTES_MAX", SIGN_IN_CLOCK_SKEW_S as "PASS_CLOCK_SLACK_S", PASSWORD_LENGTH_MIN,
+    DEMO_SHELVES_MAX, INVALID_KEYS_MAX as "WRONG_KEYS_MAX", SHELF_WEIGHT_DEFAULT, SHELF_WEIGHT_MAX, KEY_RENEWALS_MAX,
     PUBLIC_ADDRESSES_MAX, ZONE_BYTES_MAX, ZONE_TTL_S, MTA_STS_AGE_S_DEFAULT, MTA_STS_AGE_S_MAX, MTA_STS_MX_MAX,
-    RECIPIENTS_PER_HOUR_DEFAULT, RECIPIENTS_PER_DAY_DEFAULT, RECIPIENTS_HIGH,
+    RECIPIENTS_PER_HOUR_DEFAULT, RECIPIENTS_PER_DAY_DEFAULT, RECIPIENT_LIMIT_MAX as "RECIPIENTS_HIGH",
     INBOUND_TABLES_MAX, FILTER_TIMEOUT_S_DEFAULT, FILTER_TIMEOUT_S_MAX, RSPAMD_BYTES_DEFAULT, SPAMD_BYTES_DEFAULT,
     CLAMD_BYTES_DEFAULT, LIST_AGE_HOURS_DEFAULT, LIST_AGE_HOURS_MAX,
 );

@@ -35,7 +35,7 @@ impl MailRole {
 
     /// The role of a listener; `None` if mail clients and other servers do not use the listener.
     #[must_use]
-    pub fn of(listener: Listener) -> Option<Self> {
+    pub fn for_listener(listener: Listener) -> Option<Self> {
         match listener {
             Listener::Smtp | Listener::Submission | Listener::Submissions => Some(Self::Smtp),
             Listener::Imap | Listener::Imaps => Some(Self::Imap),
@@ -50,19 +50,19 @@ impl ServiceConfig {
     /// names.
     #[must_use]
     pub fn all_names(&self) -> Vec<Domain> {
-        let mut all = self.names.clone();
+        let mut unique_names = self.names.clone();
         for name in self.role_names.values().flatten() {
-            if !all.contains(name) {
-                all.push(name.clone());
+            if !unique_names.contains(name) {
+                unique_names.push(name.clone());
             }
         }
-        all
+        unique_names
     }
 
     /// The name that is announced for a role: the first role-specific name, or else the first of `names`.
     #[must_use]
     pub fn name_for(&self, role: MailRole) -> &Domain {
-        let own = self.role_names.get(&role).and_then(|names| names.first());
-        own.unwrap_or(&self.names[0])
+        let role_specific = self.role_names.get(&role).and_then(|names| names.first());
+        role_specific.unwrap_or(&self.names[0])
     }
 }

@@ -81,7 +81,7 @@ impl Policy {
     /// old policy under the new id. Appending the day to the id makes the sender fetch the policy again long before `max_age`
     /// expires.
     #[must_use]
-    pub fn record_on(&self, day: u64) -> String {
+    pub fn record_for_day(&self, day: u64) -> String {
         format!("{}day{day}", self.record())
     }
 
@@ -95,7 +95,7 @@ impl Policy {
     pub fn allows(&self, host: &str) -> bool {
         let parent = host.split_once('.').map(|(_, parent)| parent);
         self.mx.iter().any(|pattern| match pattern.strip_prefix("*.") {
-            Some(rest) => parent == Some(rest),
+            Some(suffix) => parent == Some(suffix),
             None => pattern == host,
         })
     }
@@ -110,8 +110,8 @@ impl ServiceConfig {
     /// The host in the MX records that lead to the nodes.
     #[must_use]
     pub fn mx_host(&self) -> String {
-        let without_zone = || self.name_for(MailRole::Smtp).to_string();
-        self.zone.as_ref().map_or_else(without_zone, dns::mx_name)
+        let smtp_service_name = || self.name_for(MailRole::Smtp).to_string();
+        self.zone.as_ref().map_or_else(smtp_service_name, dns::mx_name)
     }
 
     /// The MX host, if an MTA-STS policy allows it. Senders then verify its certificate.

@@ -35,12 +35,12 @@ impl FromStr for Name {
 
     fn from_str(text: &str) -> Result<Self, InvalidName> {
         let is_alphanumeric = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
-        let legal = !text.is_empty()
+        let is_valid = !text.is_empty()
             && text.len() <= NAME_BYTES_MAX
             && text.bytes().all(|byte| is_alphanumeric(byte) || byte == b'-')
             && !text.starts_with('-')
             && !text.ends_with('-');
-        if legal {
+        if is_valid {
             Ok(Self(text.to_owned()))
         } else {
             Err(InvalidName { text: text.to_owned() })

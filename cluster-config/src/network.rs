@@ -10,7 +10,7 @@ use std::str::FromStr;
 /// Addresses that share a prefix.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Network {
-    first: IpAddr,
+    first_address: IpAddr,
     prefix: u8,
 }
 
@@ -31,7 +31,7 @@ pub enum InvalidNetwork {
 impl Network {
     fn new(text: &str, address: IpAddr, prefix: u8) -> Result<Self, InvalidNetwork> {
         let network = Self::masked(address, prefix);
-        if network.first == address {
+        if network.first_address == address {
             Ok(network)
         } else {
             Err(InvalidNetwork::HostBits(text.to_owned(), network))
@@ -43,7 +43,10 @@ impl Network {
             IpAddr::V4(v4) => IpAddr::V4(Ipv4Addr::from(u32::from(v4) & mask_v4(prefix))),
             IpAddr::V6(v6) => IpAddr::V6(Ipv6Addr::from(u128::from(v6) & mask_v6(prefix))),
         };
-        Self { first, prefix }
+        Self {
+            first_address: first,
+            prefix,
+        }
     }
 
     /// Every network that contains `address`.
@@ -56,13 +59,13 @@ impl Network {
     /// The network's first address and its prefix length in bits.
     #[must_use]
     pub fn parts(&self) -> (IpAddr, u8) {
-        (self.first, self.prefix)
+        (self.first_address, self.prefix)
     }
 
     /// Whether the network contains `address`.
     #[must_use]
     pub fn contains(&self, address: IpAddr) -> bool {
-        match (self.first, address.to_canonical()) {
+        match (self.first_address, address.to_canonical()) {
             (IpAddr::V4(first), IpAddr::V4(v4)) => u32::from(v4) & mask_v4(self.prefix) == u32::from(first),
             (IpAddr::V6(first), IpAddr::V6(v6)) => u128::from(v6) & mask_v6(self.prefix) == u128::from(first),
             _ => false,
@@ -70,11 +73,11 @@ impl Network {
     }
 
     fn bits(&self) -> u8 {
-        if self.first.is_ipv4() { 32 } else { 128 }
+        if self.first_address.is_ipv4() { 32 } else { 128 }
     }
 
     fn covers(&self, other: &Self) -> bool {
-        self.bits() == other.bits() && self.prefix <= other.prefix && self.contains(other.first)
+        self.bits() == other.bits() && self.prefix <= other.prefix && self.contains(other.first_address)
     }
 }
 
@@ -90,18 +93,18 @@ impl FromStr for Network {
     type Err = InvalidNetwork;
 
     fn from_str(text: &str) -> Result<Self, InvalidNetwork> {
-        let syntax = || InvalidNetwork::Syntax(text.to_owned());
+        let syntax_error = || InvalidNetwork::Syntax(text.to_owned());
         let (address, prefix) = match text.split_once('/') {
             Some((address, prefix)) => (address, Some(prefix)),
             None => (text, None),
         };
-        let address: IpAddr = address.parse().map_err(|_| syntax())?;
+        let address: IpAddr = address.parse().map_err(|_| syntax_error())?;
         let bits = if address.is_ipv4() { 32 } else { 128 };
-        let prefix = prefix.map_or(Ok(bits), |prefix| prefix.parse().map_err(|_| syntax()))?;
+        let prefix = prefix.map_or(Ok(bits), |prefix| prefix.parse().map_err(|_| syntax_error()))?;
         // A mapped network would match nothing, since clients are looked up by their canonical address.
-        let mapped = matches!(address, IpAddr::V6(v6) if v6.to_ipv4_mapped().is_some());
-        if prefix > bits || mapped {
-            return Err(syntax());
+        let is_mapped = matches!(address, IpAddr::V6(v6) if v6.to_ipv4_mapped().is_some());
+        if prefix > bits || is_mapped {
+            return Err(syntax_error());
         }
         Self::new(text, address, prefix)
     }
@@ -109,7 +112,7 @@ impl FromStr for Network {
 
 impl fmt::Display for Network {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.first, self.prefix)
+        write!(f, "{}/{}", self.first_address, self.prefix)
     }
 }
 
@@ -129,11 +132,11 @@ impl Networks {
     #[must_use]
     pub fn loopback() -> Self {
         let v4 = Network {
-            first: IpAddr::V4(Ipv4Addr::new(127, 0, 0, 0)),
+            first_address: IpAddr::V4(Ipv4Addr::new(127, 0, 0, 0)),
             prefix: 8,
         };
         let v6 = Network {
-            first: IpAddr::V6(Ipv6Addr::LOCALHOST),
+            first_address: IpAddr::V6(Ipv6Addr::LOCALHOST),
             prefix: 128,
         };
         Self(vec![v4, v6])
@@ -171,13 +174,13 @@ fn covers_all(list: &[Network], bits: u8) -> bool {
     let outermost = family
         .iter()
         .filter(|network| !family.iter().any(|other| other != *network && other.covers(network)));
-    let all = 1_u128.checked_shl(u32::from(bits)).unwrap_or(0);
+    let family_size = 1_u128.checked_shl(u32::from(bits)).unwrap_or(0);
     let mut sum = 0_u128;
     for network in outermost {
         let size = 1_u128.checked_shl(u32::from(bits - network.prefix)).unwrap_or(0);
         sum = sum.wrapping_add(size);
         // 2^128 wraps to 0, which is the value of `family_size` for IPv6. Only /0 has a size of 0.
-        if sum == all {
+        if sum == family_size {
             return true;
         }
     }

@@ -58,7 +58,7 @@ impl OauthConfig {
         let problem = |key: &str, what: String, advice: &str| Problem {
             line: None,
             key: format!("oauth: {key}"),
-            what,
+            description: what,
             advice: advice.to_owned(),
         };
         let mut problems = Vec::new();

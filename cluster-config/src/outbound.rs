@@ -118,10 +118,11 @@ pub struct SenderConfig {
 impl OutboundConfig {
     /// The smarthosts that relay mail for `host`, in the order in which they are tried. Empty if that mail goes by MX.
     pub fn smarthosts_for<'a>(&'a self, host: &Host) -> impl Iterator<Item = &'a Smarthost> {
-        let names = move |smarthost: &Smarthost| matches!(host, Host::Domain(name) if smarthost.domains.contains(name));
-        let is_named = self.smarthosts.iter().any(names);
-        self.smarthosts.iter().filter(move |smarthost| match is_named {
-            true => names(smarthost),
+        let lists_host =
+            move |smarthost: &Smarthost| matches!(host, Host::Domain(name) if smarthost.domains.contains(name));
+        let is_listed = self.smarthosts.iter().any(lists_host);
+        self.smarthosts.iter().filter(move |smarthost| match is_listed {
+            true => lists_host(smarthost),
             false => smarthost.domains.is_empty(),
         })
     }
@@ -140,15 +141,15 @@ impl OutboundConfig {
                 problems.push(Problem {
                     line: None,
                     key: format!("outbound: smarthost {}: {key}", smarthost.name()),
-                    what,
+                    description: what,
                     advice: advice.to_owned(),
                 });
             };
             let (password, oauth) = (smarthost.password_file(), smarthost.oauth());
-            let of_oauth = |file: fn(&SmarthostOauth) -> &Option<PathBuf>| oauth.and_then(|it| file(it).as_ref());
+            let oauth_file = |file: fn(&SmarthostOauth) -> &Option<PathBuf>| oauth.and_then(|it| file(it).as_ref());
             for (key, file) in [
                 ("root", smarthost.root.as_ref()),
-                ("oauth: root", of_oauth(|it| &it.root)),
+                ("oauth: root", oauth_file(|it| &it.root)),
             ] {
                 if let Some(Err(error)) = file.map(|file| crate::tls::roots(file)) {
                     add(
@@ -162,12 +163,12 @@ impl OutboundConfig {
                 ("password_file", password, "password"),
                 (
                     "oauth: client_secret_file",
-                    of_oauth(|it| &it.client_secret_file),
+                    oauth_file(|it| &it.client_secret_file),
                     "secret",
                 ),
                 (
                     "oauth: refresh_token_file",
-                    of_oauth(|it| &it.refresh_token_file),
+                    oauth_file(|it| &it.refresh_token_file),
                     "token",
                 ),
             ] {

@@ -11,9 +11,9 @@ pub fn password_weakness(password: &str, address: &str) -> Option<String> {
     if password.chars().count() < PASSWORD_LENGTH_MIN {
         return Some(format!("has fewer than {PASSWORD_LENGTH_MIN} characters"));
     }
-    let mut names = vec![address];
-    names.extend(address.split('@').chain(address.split(['@', '.'])));
-    (zxcvbn(password, &names).score() < Score::Two).then(|| "is common, or easy to guess".to_owned())
+    let mut user_inputs = vec![address];
+    user_inputs.extend(address.split('@').chain(address.split(['@', '.'])));
+    (zxcvbn(password, &user_inputs).score() < Score::Two).then(|| "is common, or easy to guess".to_owned())
 }
 
 #[cfg(test)]

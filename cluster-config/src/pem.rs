@@ -99,11 +99,11 @@ fn normalize_pem(bytes: &[u8]) -> io::Result<String> {
 }
 
 fn explain_pem_error(text: &str, error: &Error) -> io::Error {
-    let other = OTHER_SECTIONS.iter().find(|(mark, _)| text.contains(mark));
-    let mut marks = text
+    let other_section = OTHER_SECTIONS.iter().find(|(marker, _)| text.contains(marker));
+    let mut marker_lines = text
         .lines()
         .filter(|line| line.contains("BEGIN ") || line.contains("END "));
-    if let Some(character) = marks.find_map(text::describe_lookalike) {
+    if let Some(character) = marker_lines.find_map(text::describe_lookalike) {
         return invalid(format!(
             "a BEGIN or END line contains {character}; copy the original file instead of pasting its text"
         ));
@@ -116,7 +116,7 @@ fn explain_pem_error(text: &str, error: &Error) -> io::Error {
         {
             "there is text before -----BEGIN on its line; copy the original file instead of pasting its text"
         }
-        Error::NoItemsFound => other.map_or("there is none in it", |(_, what)| what),
+        Error::NoItemsFound => other_section.map_or("there is none in it", |(_, what)| what),
         Error::MissingSectionEnd { .. } => {
             "no line begins with -----END; was it cut off, or has it lost its line ends?"
         }

@@ -77,10 +77,10 @@ impl BackupSource {
     /// The message names the file and the cause.
     pub fn load(state_dir: &Path) -> Result<Self, String> {
         let file = state_dir.join(SOURCE_FILE);
-        let failed = |why: &str| format!("read {}: {why}", file.display());
-        let text = crate::text::read_file(&file).map_err(|error| failed(&error.to_string()))?;
+        let read_error = |cause: &str| format!("read {}: {cause}", file.display());
+        let text = crate::text::read_file(&file).map_err(|error| read_error(&error.to_string()))?;
         // The full error would quote a line that contains a secret.
-        toml::from_str(&text).map_err(|error| failed(error.message()))
+        toml::from_str(&text).map_err(|error| read_error(error.message()))
     }
 
     /// The contents of [`SOURCE_FILE`].

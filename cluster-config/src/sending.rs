@@ -69,13 +69,13 @@ impl Signatures {
 
     /// The selectors that these signatures use.
     pub fn selectors(self) -> impl Iterator<Item = String> {
-        let of_pair = move |pair| {
-            let used = Algorithm::ALL
+        let selectors_of_pair = move |pair| {
+            let algorithms = Algorithm::ALL
                 .into_iter()
                 .filter(move |algorithm| self.includes(*algorithm));
-            used.map(move |algorithm| algorithm.selector(pair))
+            algorithms.map(move |algorithm| algorithm.selector(pair))
         };
-        [1, 2].into_iter().flat_map(of_pair)
+        [1, 2].into_iter().flat_map(selectors_of_pair)
     }
 }
 
@@ -105,7 +105,7 @@ pub fn dkim_name(selector: &str, domain: &Domain) -> String {
 #[must_use]
 pub fn tag(record: &str, name: &str) -> Option<String> {
     let mut tags = record.split(';').filter_map(|tag| tag.split_once('='));
-    let (_, value) = tags.find(|(found, _)| found.trim() == name)?;
+    let (_, value) = tags.find(|(tag_name, _)| tag_name.trim() == name)?;
     Some(value.split_ascii_whitespace().collect())
 }
 
@@ -119,10 +119,16 @@ pub fn is_dmarc(record: &str) -> bool {
 /// Whether the TXT records of a name publish the same key as the record `expected`. All records must match, since a receiver may
 /// use any of them.
 #[must_use]
-pub fn has_key(found: &[String], wanted: &str) -> bool {
-    let or = |record, name, default: &str| tag(record, name).unwrap_or_else(|| default.to_owned());
-    let key = |record| (or(record, "v", "DKIM1"), or(record, "k", "rsa"), tag(record, "p"));
-    !found.is_empty() && found.iter().all(|record| key(record) == key(wanted))
+pub fn has_key(records: &[String], expected: &str) -> bool {
+    let tag_or_default = |record, name, default: &str| tag(record, name).unwrap_or_else(|| default.to_owned());
+    let key = |record| {
+        (
+            tag_or_default(record, "v", "DKIM1"),
+            tag_or_default(record, "k", "rsa"),
+            tag(record, "p"),
+        )
+    };
+    !records.is_empty() && records.iter().all(|record| key(record) == key(expected))
 }
 
 /// `name` and its parent domains, longest first, without the top-level domain.
@@ -148,16 +154,17 @@ impl NodeConfig {
     /// The node's sending addresses; empty if it does not send by MX.
     #[must_use]
     pub fn senders(&self) -> Vec<Sender> {
-        let public = |local: IpAddr| {
-            let is_outer = |outer: &&IpAddr| outer.is_ipv4() == local.is_ipv4() && !is_private(**outer);
-            let outer = self.public_addresses.iter().find(is_outer);
-            outer.copied().filter(|_| is_private(local)).unwrap_or(local)
+        let public_address_for = |local: IpAddr| {
+            let is_public_in_family =
+                |candidate: &&IpAddr| candidate.is_ipv4() == local.is_ipv4() && !is_private(**candidate);
+            let candidate = self.public_addresses.iter().find(is_public_in_family);
+            candidate.copied().filter(|_| is_private(local)).unwrap_or(local)
         };
         let senders = self.sender.iter().flat_map(|sender| {
             sender.addresses.iter().map(|local| Sender {
                 node: self.name.to_string(),
                 local: *local,
-                public: public(*local),
+                public: public_address_for(*local),
                 helo: sender.helo.clone(),
             })
         });

@@ -44,8 +44,8 @@ pub(crate) fn settings(config: &ClusterConfig, file: &ClusterFile, text: &str) -
     outbound(&mut rows, config, file);
     inbound(&mut rows, config, file);
     limits(&mut rows, config, file);
-    for (node, given) in config.nodes.iter().zip(&file.nodes) {
-        self::node(&mut rows, node, given);
+    for (node, table) in config.nodes.iter().zip(&file.nodes) {
+        self::node(&mut rows, node, table);
     }
     rows.rows
 }
@@ -56,8 +56,14 @@ struct Rows<'a> {
 }
 
 impl Rows<'_> {
-    fn add(&mut self, key: impl Into<String>, value: impl Display, given: Option<Range<usize>>, default_source: &str) {
-        let from = match given {
+    fn add(
+        &mut self,
+        key: impl Into<String>,
+        value: impl Display,
+        value_span: Option<Range<usize>>,
+        default_source: &str,
+    ) {
+        let from = match value_span {
             Some(span) => format!("line {}", line_of(self.text, span.start)),
             None => default_source.to_owned(),
         };
@@ -74,78 +80,78 @@ pub(crate) fn line_of(text: &str, byte: usize) -> usize {
     1 + text.bytes().take(byte).filter(|byte| *byte == b'\n').count()
 }
 
-fn span<T>(given: &Option<Spanned<T>>) -> Option<Range<usize>> {
-    given.as_ref().map(Spanned::span)
+fn span<T>(value: &Option<Spanned<T>>) -> Option<Range<usize>> {
+    value.as_ref().map(Spanned::span)
 }
 
 fn or_empty(value: Option<impl Display>) -> String {
     value.map(|value| value.to_string()).unwrap_or_default()
 }
 
-fn join_with_commas<T: Display>(all: impl IntoIterator<Item = T>) -> String {
-    let all: Vec<String> = all.into_iter().map(|one| one.to_string()).collect();
-    all.join(", ")
+fn join_with_commas<T: Display>(items: impl IntoIterator<Item = T>) -> String {
+    let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
+    items.join(", ")
 }
 
 fn cluster(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
-    let given = &file.cluster;
-    rows.add("cluster: name", &config.name, Some(given.name.span()), DEFAULT);
-    rows.add("cluster: id", or_empty(config.id), span(&given.id), GENERATED);
-    rows.add("cluster: groups", config.groups, span(&given.groups), DEFAULT);
+    let table = &file.cluster;
+    rows.add("cluster: name", &config.name, Some(table.name.span()), DEFAULT);
+    rows.add("cluster: id", or_empty(config.id), span(&table.id), GENERATED);
+    rows.add("cluster: groups", config.groups, span(&table.groups), DEFAULT);
     let default_source = "default: 3 with three shelves or more, else 1";
     rows.add(
         "cluster: replication",
         config.replication,
-        span(&given.replication),
+        span(&table.replication),
         default_source,
     );
     let admin_dir = config.admin_dir.display();
-    rows.add("cluster: admin_dir", admin_dir, span(&given.admin_dir), DEFAULT);
+    rows.add("cluster: admin_dir", admin_dir, span(&table.admin_dir), DEFAULT);
     rows.add(
         "cluster: refused_admins",
         join_with_commas(&config.refused_admins),
-        span(&given.refused_admins),
+        span(&table.refused_admins),
         NONE,
     );
     rows.add(
         "cluster: refuse_weak_passwords",
         config.refuse_weak_passwords,
-        span(&given.refuse_weak_passwords),
+        span(&table.refuse_weak_passwords),
         DEFAULT,
     );
 }
 
 fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
-    let (service, given) = (&config.service, &file.service);
+    let (service, table) = (&config.service, &file.service);
     rows.add(
         "service: names",
         join_with_commas(&service.names),
-        Some(given.names.span()),
+        Some(table.names.span()),
         DEFAULT,
     );
     for (role, names) in &service.role_names {
         let key = format!("service: {}", role.key());
-        rows.add(key, join_with_commas(names), span(given.names_of(*role)), NONE);
+        rows.add(key, join_with_commas(names), span(table.names_of(*role)), NONE);
     }
     rows.add(
         "service: zone",
         or_empty(service.zone.as_ref()),
-        span(&given.zone),
+        span(&table.zone),
         NONE,
     );
     let (floating, from) = (
         join_with_commas(&service.floating_addresses),
-        span(&given.floating_addresses),
+        span(&table.floating_addresses),
     );
     rows.add("service: floating_addresses", floating, from, NONE);
     let files = service.certificate.as_ref();
     let certificate = or_empty(files.map(|files| files.chain.display()));
-    rows.add("service: certificate", certificate, span(&given.certificate), GENERATED);
+    rows.add("service: certificate", certificate, span(&table.certificate), GENERATED);
     let key = or_empty(files.map(|files| files.key.display()));
-    rows.add("service: key", key, span(&given.key), GENERATED);
-    rows.add("service: web", service.web, span(&given.web), DEFAULT);
+    rows.add("service: key", key, span(&table.key), GENERATED);
+    rows.add("service: web", service.web, span(&table.web), DEFAULT);
     let loopback = "default: loopback";
-    let from = span(&given.plaintext_passwords_from);
+    let from = span(&table.plaintext_passwords_from);
     rows.add(
         "service: plaintext_passwords_from",
         &service.plaintext_passwords_from,
@@ -155,116 +161,116 @@ fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     rows.add(
         "service: lmtp_from",
         &service.lmtp_from,
-        span(&given.lmtp_from),
+        span(&table.lmtp_from),
         loopback,
     );
     rows.add(
         "service: proxy_from",
         &service.proxy_from,
-        span(&given.proxy_from),
+        span(&table.proxy_from),
         NONE,
     );
     rows.add(
         "service: trusted_from",
         &service.trusted_from,
-        span(&given.trusted_from),
+        span(&table.trusted_from),
         NONE,
     );
 }
 
 fn acme(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
-    let (acme, given) = (config.acme.as_ref(), file.acme.as_ref());
+    let (acme, table) = (config.acme.as_ref(), file.acme.as_ref());
     let directory = or_empty(acme.map(|acme| &acme.directory));
-    let line = given.map(|given| given.directory.span());
+    let line = table.map(|table| table.directory.span());
     rows.add("acme: directory", directory, line, "default: nothing is ordered");
     let root = or_empty(acme.and_then(|acme| Some(acme.root.as_ref()?.display())));
-    let line = given.and_then(|given| span(&given.root));
+    let line = table.and_then(|table| span(&table.root));
     rows.add("acme: root", root, line, "default: those of the machine");
     let contact = or_empty(acme.and_then(|acme| acme.contact.as_ref()));
-    let line = given.and_then(|given| span(&given.contact));
+    let line = table.and_then(|table| span(&table.contact));
     rows.add("acme: contact", contact, line, NONE);
-    if let (Some(binding), Some(given)) = (acme.and_then(|acme| acme.binding.as_ref()), given) {
-        rows.add("acme: eab_key_id", &binding.key_id, span(&given.eab_key_id), NONE);
+    if let (Some(binding), Some(table)) = (acme.and_then(|acme| acme.binding.as_ref()), table) {
+        rows.add("acme: eab_key_id", &binding.key_id, span(&table.eab_key_id), NONE);
         rows.add(
             "acme: eab_key_file",
             binding.key_file.display(),
-            span(&given.eab_key_file),
+            span(&table.eab_key_file),
             NONE,
         );
     }
 }
 
 fn mta_sts(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
-    let (Some(policy), Some(given)) = (&config.service.mta_sts, &file.mta_sts) else {
+    let (Some(policy), Some(table)) = (&config.service.mta_sts, &file.mta_sts) else {
         return;
     };
     rows.add(
         "mta_sts: domains",
         join_with_commas(&policy.domains),
-        Some(given.domains.span()),
+        Some(table.domains.span()),
         NONE,
     );
-    rows.add("mta_sts: mode", policy.mode, span(&given.mode), DEFAULT);
+    rows.add("mta_sts: mode", policy.mode, span(&table.mode), DEFAULT);
     rows.add(
         "mta_sts: mx",
         join_with_commas(&policy.mx),
-        span(&given.mx),
+        span(&table.mx),
         "default: the names of the service",
     );
-    rows.add("mta_sts: max_age_s", policy.max_age_s, span(&given.max_age_s), DEFAULT);
+    rows.add("mta_sts: max_age_s", policy.max_age_s, span(&table.max_age_s), DEFAULT);
 }
 
 fn oauth(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
-    let (Some(oauth), Some(given)) = (&config.oauth, &file.oauth) else {
+    let (Some(oauth), Some(table)) = (&config.oauth, &file.oauth) else {
         return;
     };
-    rows.add("oauth: issuer", &oauth.issuer, Some(given.issuer.span()), NONE);
-    rows.add("oauth: audience", &oauth.audience, Some(given.audience.span()), NONE);
-    let line = span(&given.account_claim);
+    rows.add("oauth: issuer", &oauth.issuer, Some(table.issuer.span()), NONE);
+    rows.add("oauth: audience", &oauth.audience, Some(table.audience.span()), NONE);
+    let line = span(&table.account_claim);
     rows.add("oauth: account_claim", &oauth.account_claim, line, DEFAULT);
     if let Some(required) = oauth.require_verified_email {
         rows.add(
             "oauth: require_verified_email",
             required,
-            span(&given.require_verified_email),
+            span(&table.require_verified_email),
             DEFAULT,
         );
     }
     if let Some(scope) = &oauth.scope {
-        rows.add("oauth: scope", scope, span(&given.scope), NONE);
+        rows.add("oauth: scope", scope, span(&table.scope), NONE);
     }
     let (url, path, default_source) = match &oauth.keys {
         KeySource::Discovery => (None, None, "default: as the issuer says"),
         KeySource::Url(url) => (Some(url), None, NONE),
         KeySource::File(path) => (None, Some(path.display()), NONE),
     };
-    rows.add("oauth: keys_url", or_empty(url), span(&given.keys_url), default_source);
-    rows.add("oauth: keys_file", or_empty(path), span(&given.keys_file), NONE);
+    rows.add("oauth: keys_url", or_empty(url), span(&table.keys_url), default_source);
+    rows.add("oauth: keys_file", or_empty(path), span(&table.keys_file), NONE);
     let root = or_empty(oauth.root.as_ref().map(|root| root.display()));
-    rows.add("oauth: root", root, span(&given.root), "default: those of the machine");
+    rows.add("oauth: root", root, span(&table.root), "default: those of the machine");
 }
 
 /// Adds nothing if the file has no `[outbound]` table, so that nodes of older releases show the same settings.
 fn outbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
-    let (Some(outbound), Some(given)) = (&config.outbound, &file.outbound) else {
+    let (Some(outbound), Some(table)) = (&config.outbound, &file.outbound) else {
         return;
     };
     rows.add(
         "outbound: relay_from",
         &outbound.relay_from,
-        span(&given.relay_from),
+        span(&table.relay_from),
         NONE,
     );
-    let (resolvers, line) = (join_with_commas(&outbound.resolvers), span(&given.resolvers));
+    let (resolvers, line) = (join_with_commas(&outbound.resolvers), span(&table.resolvers));
     rows.add("outbound: resolvers", resolvers, line, "default: those of the machine");
-    let line = span(&given.recipients_per_hour);
+    let line = span(&table.recipients_per_hour);
     rows.add(
         "outbound: recipients_per_hour",
         outbound.recipients_per_hour,
         line,
         DEFAULT,
     );
-    let line = span(&given.recipients_per_day);
+    let line = span(&table.recipients_per_day);
     rows.add(
         "outbound: recipients_per_day",
         outbound.recipients_per_day,
@@ -272,301 +278,315 @@ fn outbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
         DEFAULT,
     );
     // Keys that release 0.11.0 lacks are shown only if they are given, so that its nodes show the same settings.
-    if let Some(line) = span(&given.dkim) {
+    if let Some(line) = span(&table.dkim) {
         rows.add("outbound: dkim", outbound.dkim.signatures, Some(line), DEFAULT);
     }
-    if let Some(line) = span(&given.dkim_skip_name_servers) {
+    if let Some(line) = span(&table.dkim_skip_name_servers) {
         let skipped = join_with_commas(&outbound.dkim.skipped_name_servers);
         rows.add("outbound: dkim_skip_name_servers", skipped, Some(line), NONE);
     }
-    for ((smarthost, given), number) in outbound.smarthosts.iter().zip(&given.smarthosts).zip(1..) {
-        let key = |rest: &str| format!("outbound: smarthost {number}: {rest}");
-        rows.add(key("host"), smarthost.name(), Some(given.host.span()), DEFAULT);
-        rows.add(key("port"), smarthost.port, span(&given.port), DEFAULT);
-        rows.add(key("tls"), smarthost.tls, span(&given.tls), DEFAULT);
+    for ((smarthost, table), number) in outbound.smarthosts.iter().zip(&table.smarthosts).zip(1..) {
+        let key = |suffix: &str| format!("outbound: smarthost {number}: {suffix}");
+        rows.add(key("host"), smarthost.name(), Some(table.host.span()), DEFAULT);
+        rows.add(key("port"), smarthost.port, span(&table.port), DEFAULT);
+        rows.add(key("tls"), smarthost.tls, span(&table.tls), DEFAULT);
         let root = or_empty(smarthost.root.as_ref().map(|root| root.display()));
-        rows.add(key("root"), root, span(&given.root), "default: those of the machine");
+        rows.add(key("root"), root, span(&table.root), "default: those of the machine");
         let login = smarthost.login.as_ref();
         let user = or_empty(login.map(|login| &login.user));
-        rows.add(key("user"), user, span(&given.user), "default: no log-in");
+        rows.add(key("user"), user, span(&table.user), "default: no log-in");
         let file = or_empty(smarthost.password_file().map(|file| file.display()));
         rows.add(
             key("password_file"),
             file,
-            span(&given.password_file),
+            span(&table.password_file),
             "default: no log-in",
         );
         rows.add(
             key("domains"),
             join_with_commas(&smarthost.domains),
-            span(&given.domains),
+            span(&table.domains),
             "default: all",
         );
-        if let Some(line) = span(&given.dkim) {
+        if let Some(line) = span(&table.dkim) {
             rows.add(key("dkim"), smarthost.signatures, Some(line), DEFAULT);
         }
-        if let (Some(oauth), Some(given)) = (smarthost.oauth(), &given.oauth) {
+        if let (Some(oauth), Some(table)) = (smarthost.oauth(), &table.oauth) {
             rows.add(
                 key("oauth: token_url"),
                 &oauth.token_url,
-                Some(given.token_url.span()),
+                Some(table.token_url.span()),
                 NONE,
             );
             rows.add(
                 key("oauth: client_id"),
                 &oauth.client_id,
-                Some(given.client_id.span()),
+                Some(table.client_id.span()),
                 NONE,
             );
             rows.add(
                 key("oauth: scope"),
                 or_empty(oauth.scope.as_ref()),
-                span(&given.scope),
+                span(&table.scope),
                 NONE,
             );
-            for (name, file, given, default_source) in [
+            for (name, file, table, default_source) in [
                 (
                     "client_secret_file",
                     &oauth.client_secret_file,
-                    &given.client_secret_file,
+                    &table.client_secret_file,
                     NONE,
                 ),
                 (
                     "refresh_token_file",
                     &oauth.refresh_token_file,
-                    &given.refresh_token_file,
+                    &table.refresh_token_file,
                     NONE,
                 ),
-                ("root", &oauth.root, &given.root, "default: those of the machine"),
+                ("root", &oauth.root, &table.root, "default: those of the machine"),
             ] {
                 let file = or_empty(file.as_ref().map(|file| file.display()));
-                rows.add(key(&format!("oauth: {name}")), file, span(given), default_source);
+                rows.add(key(&format!("oauth: {name}")), file, span(table), default_source);
             }
         }
     }
 }
 
 fn inbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
-    let (Some(inbound), Some(given)) = (&config.inbound, &file.inbound) else {
+    let (Some(inbound), Some(table)) = (&config.inbound, &file.inbound) else {
         return;
     };
     let default_source = "default: those of outbound, else of the machine";
     rows.add(
         "inbound: resolvers",
         join_with_commas(&inbound.resolvers),
-        span(&given.resolvers),
+        span(&table.resolvers),
         default_source,
     );
-    let line = span(&given.trusted_relays);
+    let line = span(&table.trusted_relays);
     rows.add("inbound: trusted_relays", &inbound.trusted_relays, line, NONE);
-    let line = span(&given.arc_forwarders);
+    let line = span(&table.arc_forwarders);
     rows.add(
         "inbound: arc_forwarders",
         join_with_commas(&inbound.arc_forwarders),
         line,
         NONE,
     );
-    for (list, given) in inbound.block_lists.iter().zip(&given.block_lists) {
-        let key = |rest: &str| format!("inbound: block_list {}: {rest}", list.name);
-        rows.add(key("name"), &list.name, Some(given.name.span()), DEFAULT);
-        rows.add(key("zone"), &list.zone, Some(given.zone.span()), DEFAULT);
-        rows.add(key("hits"), &list.hits, span(&given.hits), DEFAULT);
-        rows.add(key("action"), list.action, span(&given.action), DEFAULT);
+    for (list, table) in inbound.block_lists.iter().zip(&table.block_lists) {
+        let key = |suffix: &str| format!("inbound: block_list {}: {suffix}", list.name);
+        rows.add(key("name"), &list.name, Some(table.name.span()), DEFAULT);
+        rows.add(key("zone"), &list.zone, Some(table.zone.span()), DEFAULT);
+        rows.add(key("hits"), &list.hits, span(&table.hits), DEFAULT);
+        rows.add(key("action"), list.action, span(&table.action), DEFAULT);
     }
-    for (list, given) in inbound.subscriptions.iter().zip(&given.subscriptions) {
-        subscription(rows, list, given);
+    for (list, table) in inbound.subscriptions.iter().zip(&table.subscriptions) {
+        subscription(rows, list, table);
     }
-    for (one, given) in inbound.filters.iter().zip(&given.filters) {
-        filter(rows, one, given);
+    for (filter_config, table) in inbound.filters.iter().zip(&table.filters) {
+        filter(rows, filter_config, table);
     }
 }
 
-fn subscription(rows: &mut Rows<'_>, list: &Subscription, given: &SubscriptionTable) {
-    let key = |rest: &str| format!("inbound: subscription {}: {rest}", list.name);
-    rows.add(key("name"), &list.name, Some(given.name.span()), DEFAULT);
-    rows.add(key("kind"), list.kind, Some(given.kind.span()), DEFAULT);
+fn subscription(rows: &mut Rows<'_>, list: &Subscription, table: &SubscriptionTable) {
+    let key = |suffix: &str| format!("inbound: subscription {}: {suffix}", list.name);
+    rows.add(key("name"), &list.name, Some(table.name.span()), DEFAULT);
+    rows.add(key("kind"), list.kind, Some(table.kind.span()), DEFAULT);
     let (url, root, file) = match &list.source {
         ListSource::Url { url, root } => (Some(url), root.as_ref().map(|root| root.display()), None),
         ListSource::File(file) => (None, None, Some(file.display())),
     };
-    rows.add(key("url"), or_empty(url), span(&given.url), NONE);
+    rows.add(key("url"), or_empty(url), span(&table.url), NONE);
     rows.add(
         key("root"),
         or_empty(root),
-        span(&given.root),
+        span(&table.root),
         "default: those of the machine",
     );
-    rows.add(key("file"), or_empty(file), span(&given.file), NONE);
+    rows.add(key("file"), or_empty(file), span(&table.file), NONE);
     let hours = list.max_age.as_secs() / 3_600;
-    rows.add(key("max_age_hours"), hours, span(&given.max_age_hours), DEFAULT);
+    rows.add(key("max_age_hours"), hours, span(&table.max_age_hours), DEFAULT);
 }
 
-fn filter(rows: &mut Rows<'_>, filter: &FilterConfig, given: &FilterTable) {
-    let key = |rest: &str| format!("inbound: filter {}: {rest}", filter.name);
-    rows.add(key("name"), &filter.name, span(&given.name), "default: its kind");
-    rows.add(key("kind"), filter.kind, Some(given.kind.span()), DEFAULT);
+fn filter(rows: &mut Rows<'_>, filter: &FilterConfig, table: &FilterTable) {
+    let key = |suffix: &str| format!("inbound: filter {}: {suffix}", filter.name);
+    rows.add(key("name"), &filter.name, span(&table.name), "default: its kind");
+    rows.add(key("kind"), filter.kind, Some(table.kind.span()), DEFAULT);
     rows.add(
         key("hosts"),
         join_with_commas(&filter.hosts),
-        Some(given.hosts.span()),
+        Some(table.hosts.span()),
         DEFAULT,
     );
     let seconds = filter.timeout.as_secs();
-    rows.add(key("timeout_s"), seconds, span(&given.timeout_s), DEFAULT);
-    let line = span(&given.when_absent);
-    rows.add(key("when_absent"), filter.when_absent, line, DEFAULT);
-    rows.add(key("at_most"), filter.at_most, span(&given.at_most), DEFAULT);
+    rows.add(key("timeout_s"), seconds, span(&table.timeout_s), DEFAULT);
+    let line = span(&table.when_absent);
+    rows.add(key("when_absent"), filter.on_unavailable, line, DEFAULT);
+    rows.add(key("at_most"), filter.max_action, span(&table.at_most), DEFAULT);
     let score = or_empty(filter.refuse_score);
-    rows.add(key("refuse_score"), score, span(&given.refuse_score), NONE);
-    let line = span(&given.message_bytes_max);
+    rows.add(key("refuse_score"), score, span(&table.refuse_score), NONE);
+    let line = span(&table.message_bytes_max);
     rows.add(key("message_bytes_max"), filter.message_bytes_max, line, DEFAULT);
     let domains = join_with_commas(&filter.domains);
-    rows.add(key("domains"), domains, span(&given.domains), "default: all");
+    rows.add(key("domains"), domains, span(&table.domains), "default: all");
     let hosts = join_with_commas(&filter.learn_hosts);
-    rows.add(key("learn_hosts"), hosts, span(&given.learn_hosts), NONE);
+    rows.add(key("learn_hosts"), hosts, span(&table.learn_hosts), NONE);
     let file = or_empty(filter.password_file.as_ref().map(|file| file.display()));
-    rows.add(key("password_file"), file, span(&given.password_file), NONE);
+    rows.add(key("password_file"), file, span(&table.password_file), NONE);
 }
 
 fn limits(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
-    let (limits, given) = (&config.limits, &file.limits);
-    let all = [
+    let (limits, table) = (&config.limits, &file.limits);
+    let entries = [
         (
             "message_bytes_max",
             limits.message_bytes_max,
-            span(&given.message_bytes_max),
+            span(&table.message_bytes_max),
         ),
         (
             "delivery_log_days",
             limits.delivery_log_days.into(),
-            span(&given.delivery_log_days),
+            span(&table.delivery_log_days),
         ),
         (
             "removed_mail_days",
             limits.removed_mail_days.into(),
-            span(&given.removed_mail_days),
+            span(&table.removed_mail_days),
         ),
         (
             "connections_max",
             limits.connections_max.into(),
-            span(&given.connections_max),
+            span(&table.connections_max),
         ),
         (
             "connections_per_client_max",
             limits.connections_per_client_max.into(),
-            span(&given.connections_per_client_max),
+            span(&table.connections_per_client_max),
         ),
         (
             "connections_per_client_per_second",
             limits.connections_per_client_per_second.into(),
-            span(&given.connections_per_client_per_second),
+            span(&table.connections_per_client_per_second),
         ),
         (
             "shelf_full_percent",
             limits.shelf_full_percent.into(),
-            span(&given.shelf_full_percent),
+            span(&table.shelf_full_percent),
         ),
         (
             "shelf_probation_s",
             limits.shelf_probation_s.into(),
-            span(&given.shelf_probation_s),
+            span(&table.shelf_probation_s),
         ),
         (
             "replace_after_s",
             limits.replace_after_s.into(),
-            span(&given.replace_after_s),
+            span(&table.replace_after_s),
         ),
     ];
-    for (key, value, given) in all {
-        rows.add(format!("limits: {key}"), value, given, DEFAULT);
+    for (key, value, table) in entries {
+        rows.add(format!("limits: {key}"), value, table, DEFAULT);
     }
 }
 
-fn node(rows: &mut Rows<'_>, node: &NodeConfig, given: &NodeTable) {
-    let key = |rest: &str| format!("node {}: {rest}", node.name);
-    rows.add(key("name"), &node.name, Some(given.name.span()), DEFAULT);
-    rows.add(key("id"), or_empty(node.id), span(&given.id), GENERATED);
-    rows.add(key("host"), &node.host, Some(given.host.span()), DEFAULT);
-    rows.add(key("base_port"), node.base_port, span(&given.base_port), DEFAULT);
-    let (public, from) = (join_with_commas(&node.public_addresses), span(&given.public_addresses));
+fn node(rows: &mut Rows<'_>, node: &NodeConfig, node_table: &NodeTable) {
+    let key = |suffix: &str| format!("node {}: {suffix}", node.name);
+    rows.add(key("name"), &node.name, Some(node_table.name.span()), DEFAULT);
+    rows.add(key("id"), or_empty(node.id), span(&node_table.id), GENERATED);
+    rows.add(key("host"), &node.host, Some(node_table.host.span()), DEFAULT);
+    rows.add(key("base_port"), node.base_port, span(&node_table.base_port), DEFAULT);
+    let (public, from) = (
+        join_with_commas(&node.public_addresses),
+        span(&node_table.public_addresses),
+    );
     rows.add(key("public_addresses"), public, from, "default: those of host");
-    if let (Some(sender), Some(given)) = (&node.sender, &given.sender) {
+    if let (Some(sender), Some(node_table)) = (&node.sender, &node_table.sender) {
         let addresses = join_with_commas(&sender.addresses);
         rows.add(
             key("sender: addresses"),
             addresses,
-            Some(given.addresses.span()),
+            Some(node_table.addresses.span()),
             DEFAULT,
         );
-        rows.add(key("sender: helo"), &sender.helo, Some(given.helo.span()), DEFAULT);
+        rows.add(key("sender: helo"), &sender.helo, Some(node_table.helo.span()), DEFAULT);
     }
     rows.add(
         key("state_dir"),
         node.state_dir.display(),
-        Some(given.state_dir.span()),
+        Some(node_table.state_dir.span()),
         DEFAULT,
     );
     let socket = node.lmtp_socket.as_ref();
     let path = or_empty(socket.map(|socket| socket.path.display()));
-    rows.add(key("lmtp_socket"), path, span(&given.lmtp_socket), DEFAULT);
+    rows.add(key("lmtp_socket"), path, span(&node_table.lmtp_socket), DEFAULT);
     let group = or_empty(socket.and_then(|socket| socket.group.as_ref()));
     rows.add(
         key("lmtp_socket_group"),
         group,
-        span(&given.lmtp_socket_group),
+        span(&node_table.lmtp_socket_group),
         "default: the node's own",
     );
     for listener in Listener::ALL {
-        self::listener(rows, node, given, listener);
+        self::listener(rows, node, node_table, listener);
     }
-    for (shelf, table) in node.shelves.iter().zip(&given.shelves) {
-        self::shelf(rows, node, shelf, table, given);
+    for (shelf, table) in node.shelves.iter().zip(&node_table.shelves) {
+        self::shelf(rows, node, shelf, table, node_table);
     }
 }
 
-fn listener(rows: &mut Rows<'_>, node: &NodeConfig, given: &NodeTable, listener: Listener) {
-    let key = |rest: &str| format!("node {}: listeners: {}: {rest}", node.name, listener.name());
-    let own = given.listeners.get(listener.name());
-    let enabled = own.filter(|own| own.get_ref().enabled.is_some()).map(Spanned::span);
-    let at = node.listeners.get(&listener);
-    rows.add(key("enabled"), at.is_some(), enabled, DEFAULT);
-    let Some(at) = at else { return };
-    let own = own.map(Spanned::get_ref);
-    let bind = own.and_then(|own| span(&own.bind));
-    let (bind, default_source) = match (bind, &given.bind) {
-        (Some(own), _) => (Some(own), DEFAULT),
+fn listener(rows: &mut Rows<'_>, node: &NodeConfig, node_table: &NodeTable, listener: Listener) {
+    let key = |suffix: &str| format!("node {}: listeners: {}: {suffix}", node.name, listener.name());
+    let listener_table = node_table.listeners.get(listener.name());
+    let enabled = listener_table
+        .filter(|listener_table| listener_table.get_ref().enabled.is_some())
+        .map(Spanned::span);
+    let endpoint = node.listeners.get(&listener);
+    rows.add(key("enabled"), endpoint.is_some(), enabled, DEFAULT);
+    let Some(endpoint) = endpoint else { return };
+    let listener_table = listener_table.map(Spanned::get_ref);
+    let bind = listener_table.and_then(|listener_table| span(&listener_table.bind));
+    let (bind, default_source) = match (bind, &node_table.bind) {
+        (Some(listener_table), _) => (Some(listener_table), DEFAULT),
         (None, _) if listener.is_local() => (None, "default: this machine only"),
-        (None, of_node) => (span(of_node), DEFAULT),
+        (None, node_bind) => (span(node_bind), DEFAULT),
     };
-    rows.add(key("bind"), join_with_commas(&at.bind), bind, default_source);
-    let port = own.and_then(|own| span(&own.port));
-    let default_source = match &given.base_port {
+    rows.add(key("bind"), join_with_commas(&endpoint.bind), bind, default_source);
+    let port = listener_table.and_then(|listener_table| span(&listener_table.port));
+    let default_source = match &node_table.base_port {
         None => DEFAULT.to_owned(),
         Some(base) => {
             let line = line_of(rows.text, base.span().start);
             format!("default: base_port of line {line} + {}", listener.standard_port())
         }
     };
-    rows.add(key("port"), at.port, port, &default_source);
+    rows.add(key("port"), endpoint.port, port, &default_source);
 }
 
-fn shelf(rows: &mut Rows<'_>, node: &NodeConfig, shelf: &ShelfDir, given: &ShelfTable, of_node: &NodeTable) {
-    let key = |rest: &str| format!("node {}: shelf {}: {rest}", node.name, shelf.name);
-    rows.add(key("name"), &shelf.name, Some(given.name.span()), DEFAULT);
-    rows.add(key("path"), shelf.path.display(), Some(given.path.span()), DEFAULT);
-    rows.add(key("weight"), shelf.weight, span(&given.weight), DEFAULT);
-    let own = given
+fn shelf(rows: &mut Rows<'_>, node: &NodeConfig, shelf: &ShelfDir, shelf_table: &ShelfTable, node_table: &NodeTable) {
+    let key = |suffix: &str| format!("node {}: shelf {}: {suffix}", node.name, shelf.name);
+    rows.add(key("name"), &shelf.name, Some(shelf_table.name.span()), DEFAULT);
+    rows.add(
+        key("path"),
+        shelf.path.display(),
+        Some(shelf_table.path.span()),
+        DEFAULT,
+    );
+    rows.add(key("weight"), shelf.weight, span(&shelf_table.weight), DEFAULT);
+    let shelf_labels = shelf_table
         .labels
         .as_ref()
-        .map(|own| own.get_ref().clone())
+        .map(|shelf_labels| shelf_labels.get_ref().clone())
         .unwrap_or_default();
     let labels = [
-        ("rack", &shelf.labels.rack, own.rack),
-        ("enclosure", &shelf.labels.enclosure, own.enclosure),
-        ("link", &shelf.labels.link, own.link),
+        ("rack", &shelf.labels.rack, shelf_labels.rack),
+        ("enclosure", &shelf.labels.enclosure, shelf_labels.enclosure),
+        ("link", &shelf.labels.link, shelf_labels.link),
     ];
-    for (label, value, own) in labels {
-        let table = if own.is_some() { &given.labels } else { &of_node.labels };
+    for (label, value, shelf_labels) in labels {
+        let table = if shelf_labels.is_some() {
+            &shelf_table.labels
+        } else {
+            &node_table.labels
+        };
         let line = value.as_ref().and_then(|_| span(table));
         rows.add(
             key(&format!("labels: {label}")),
@@ -649,7 +669,7 @@ mod tests {
         let (_, tables) = page.split_once("## `[cluster]`").unwrap();
         let cells = tables.lines().filter(|line| line.starts_with("| `"));
         let keys = cells.flat_map(|line| line[1..].split('|').next().unwrap().split('`').skip(1).step_by(2));
-        let shown = |key: &str| {
+        let has_setting = |key: &str| {
             let named = format!(": {key}");
             config
                 .settings
@@ -657,7 +677,7 @@ mod tests {
                 .any(|row| row.key.ends_with(&named) || row.key.contains(&format!("{named}: ")))
         };
         // A node's `bind` is shown in the settings of its listeners.
-        let missing: Vec<&str> = keys.filter(|key| !shown(key)).collect();
+        let missing: Vec<&str> = keys.filter(|key| !has_setting(key)).collect();
         assert!(missing.is_empty(), "{missing:?}");
     }
 }

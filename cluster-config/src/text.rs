@@ -73,17 +73,17 @@ pub(crate) fn read_bytes(source: impl Read) -> io::Result<Vec<u8>> {
 
 /// The text of these bytes, with line feeds as line ends.
 pub(crate) fn decode(bytes: &[u8]) -> io::Result<String> {
-    let no_text = || invalid("it is not UTF-8 or UTF-16 text; is it another file?");
+    let not_text_error = || invalid("it is not UTF-8 or UTF-16 text; is it another file?");
     let text = match (utf16_order(bytes), bytes.as_chunks()) {
         (Some(order), (pairs, [])) => {
             let letters = char::decode_utf16(pairs.iter().copied().map(order));
-            letters.collect::<Result<String, _>>().map_err(|_| no_text())?
+            letters.collect::<Result<String, _>>().map_err(|_| not_text_error())?
         }
         (None, _) if !bytes.contains(&0) => utf8(bytes)?.to_owned(),
-        _ => return Err(no_text()),
+        _ => return Err(not_text_error()),
     };
     if text.contains('\0') {
-        return Err(no_text());
+        return Err(not_text_error());
     }
     if text.starts_with("{\\rtf") {
         return Err(invalid("it is rich text (RTF); save it as plain text"));
@@ -122,9 +122,9 @@ fn is_fence(line: &str) -> bool {
 fn strip_markdown_fence(text: &str) -> String {
     let mut lines: Vec<&str> = text.split('\n').collect();
     let mut nonblank = lines.iter_mut().filter(|line| !trimmed(line).is_empty());
-    for outer in [nonblank.next(), nonblank.next_back()].into_iter().flatten() {
-        if is_fence(outer) {
-            *outer = "";
+    for edge_line in [nonblank.next(), nonblank.next_back()].into_iter().flatten() {
+        if is_fence(edge_line) {
+            *edge_line = "";
         }
     }
     lines.join("\n")
@@ -186,11 +186,11 @@ mod tests {
     fn all_encodings_and_line_endings_decode_to_the_same_text() {
         // One byte of U+4E0A is that of a line feed.
         let text = "aü\u{4e0a}b \n\nc\n";
-        for (mark, end) in [("", "\n"), ("", "\r"), ("", "\r\n"), ("\u{feff}", "\r\n")] {
-            let saved = format!("{mark}{}", text.replace('\n', end));
-            let little = saved.encode_utf16().flat_map(u16::to_le_bytes).collect();
-            let big = saved.encode_utf16().flat_map(u16::to_be_bytes).collect();
-            for bytes in [little, big, saved.into_bytes()] {
+        for (bom, end) in [("", "\n"), ("", "\r"), ("", "\r\n"), ("\u{feff}", "\r\n")] {
+            let saved = format!("{bom}{}", text.replace('\n', end));
+            let utf16_le = saved.encode_utf16().flat_map(u16::to_le_bytes).collect();
+            let utf16_be = saved.encode_utf16().flat_map(u16::to_be_bytes).collect();
+            for bytes in [utf16_le, utf16_be, saved.into_bytes()] {
                 assert_eq!(read(&bytes[..]).unwrap(), text, "{bytes:?}");
                 assert_eq!(read_line(&bytes[..]).unwrap(), "aü\u{4e0a}b ", "{bytes:?}");
             }

@@ -162,12 +162,12 @@ impl Credentials {
     pub fn load(files: &CertificateFiles, authority: &Path) -> Result<Self, TlsError> {
         let (chain, key) = files.read()?;
         let roots = Arc::new(roots(authority)?);
-        let known = KnownKeys::default();
+        let known_keys = KnownKeys::default();
         Ok(Self {
             chain,
             key,
             roots,
-            known_keys: known,
+            known_keys,
         })
     }
 
@@ -219,17 +219,14 @@ pub fn authority_key(file: &Path) -> Result<Vec<u8>, TlsError> {
 ///
 /// # Errors
 /// When the credentials are inconsistent.
-pub fn node_server_config(own: &Credentials) -> Result<ServerConfig, TlsError> {
+pub fn node_server_config(credentials: &Credentials) -> Result<ServerConfig, TlsError> {
     const WHAT: &str = "TLS for other nodes";
-    let (known, authority) = (own.known_keys.clone(), client_verifier(own, WHAT)?);
+    let (known_keys, authority) = (credentials.known_keys.clone(), client_verifier(credentials, WHAT)?);
     member_server(
-        own,
+        credentials,
         WHAT,
         NODE_PROTOCOL,
-        Arc::new(Verifier {
-            known_keys: known,
-            authority,
-        }),
+        Arc::new(Verifier { known_keys, authority }),
     )
 }
 
@@ -237,8 +234,8 @@ pub fn node_server_config(own: &Credentials) -> Result<ServerConfig, TlsError> {
 ///
 /// # Errors
 /// When the credentials are inconsistent.
-pub fn node_client_config(own: &Credentials) -> Result<ClientConfig, TlsError> {
-    member_client(own, "TLS to other nodes", NODE_PROTOCOL)
+pub fn node_client_config(credentials: &Credentials) -> Result<ClientConfig, TlsError> {
+    member_client(credentials, "TLS to other nodes", NODE_PROTOCOL)
 }
 
 /// The server configuration for administrators, and for nodes that request a report. Each peer must still pass [`peer_admin`] or
@@ -246,17 +243,14 @@ pub fn node_client_config(own: &Credentials) -> Result<ClientConfig, TlsError> {
 ///
 /// # Errors
 /// When the credentials are inconsistent.
-pub fn admin_server_config(own: &Credentials) -> Result<ServerConfig, TlsError> {
+pub fn admin_server_config(credentials: &Credentials) -> Result<ServerConfig, TlsError> {
     const WHAT: &str = "TLS for administrators";
-    let (known, authority) = (own.known_keys.clone(), client_verifier(own, WHAT)?);
+    let (known_keys, authority) = (credentials.known_keys.clone(), client_verifier(credentials, WHAT)?);
     member_server(
-        own,
+        credentials,
         WHAT,
         ADMIN_PROTOCOL,
-        Arc::new(Verifier {
-            known_keys: known,
-            authority,
-        }),
+        Arc::new(Verifier { known_keys, authority }),
     )
 }
 
@@ -265,8 +259,8 @@ pub fn admin_server_config(own: &Credentials) -> Result<ServerConfig, TlsError> 
 ///
 /// # Errors
 /// When the credentials are inconsistent.
-pub fn admin_client_config(own: &Credentials) -> Result<ClientConfig, TlsError> {
-    member_client(own, "TLS to a node", ADMIN_PROTOCOL)
+pub fn admin_client_config(credentials: &Credentials) -> Result<ClientConfig, TlsError> {
+    member_client(credentials, "TLS to a node", ADMIN_PROTOCOL)
 }
 
 /// A client configuration without a certificate, for identifying the node at an admin port. The node authenticates in the
@@ -274,11 +268,11 @@ pub fn admin_client_config(own: &Credentials) -> Result<ClientConfig, TlsError> 
 ///
 /// # Errors
 /// When `authority` is not the certificate of a CA.
-pub fn anonymous_client_config(authority: CertificateDer<'_>, known: KnownKeys) -> Result<ClientConfig, TlsError> {
+pub fn anonymous_client_config(authority: CertificateDer<'_>, known_keys: KnownKeys) -> Result<ClientConfig, TlsError> {
     const WHAT: &str = "TLS to a node";
     let mut roots = RootCertStore::empty();
     roots.add(authority).map_err(|error| setup_error(WHAT, &error))?;
-    let mut config = node_verifying_client(Arc::new(roots), known, WHAT)?.with_no_client_auth();
+    let mut config = node_verifying_client(Arc::new(roots), known_keys, WHAT)?.with_no_client_auth();
     config.alpn_protocols = vec![ADMIN_PROTOCOL.to_vec()];
     Ok(config)
 }
@@ -303,24 +297,24 @@ pub fn service_config(files: &CertificateFiles) -> Result<ServerConfig, TlsError
     Ok(config)
 }
 
-fn client_verifier(own: &Credentials, what: &'static str) -> Result<Arc<dyn ClientCertVerifier>, TlsError> {
-    WebPkiClientVerifier::builder_with_provider(own.roots.clone(), provider())
+fn client_verifier(credentials: &Credentials, purpose: &'static str) -> Result<Arc<dyn ClientCertVerifier>, TlsError> {
+    WebPkiClientVerifier::builder_with_provider(credentials.roots.clone(), provider())
         .build()
-        .map_err(|error| setup_error(what, &error))
+        .map_err(|error| setup_error(purpose, &error))
 }
 
 fn member_server(
-    own: &Credentials,
-    what: &'static str,
+    credentials: &Credentials,
+    purpose: &'static str,
     protocol: &[u8],
     verifier: Arc<dyn ClientCertVerifier>,
 ) -> Result<ServerConfig, TlsError> {
     let mut config = ServerConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
-        .map_err(|error| setup_error(what, &error))?
+        .map_err(|error| setup_error(purpose, &error))?
         .with_client_cert_verifier(verifier)
-        .with_single_cert(own.chain.clone(), own.key.clone_key())
-        .map_err(|error| setup_error(what, &error))?;
+        .with_single_cert(credentials.chain.clone(), credentials.key.clone_key())
+        .map_err(|error| setup_error(purpose, &error))?;
     config.alpn_protocols = vec![protocol.to_vec()];
     Ok(config)
 }
@@ -328,26 +322,23 @@ fn member_server(
 /// A client that accepts only nodes of the CA in `roots`.
 fn node_verifying_client(
     roots: Arc<RootCertStore>,
-    known: KnownKeys,
-    what: &'static str,
+    known_keys: KnownKeys,
+    purpose: &'static str,
 ) -> Result<ConfigBuilder<ClientConfig, WantsClientCert>, TlsError> {
     let authority: Arc<dyn ServerCertVerifier> = WebPkiServerVerifier::builder_with_provider(roots, provider())
         .build()
-        .map_err(|error| setup_error(what, &error))?;
+        .map_err(|error| setup_error(purpose, &error))?;
     Ok(ClientConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
-        .map_err(|error| setup_error(what, &error))?
+        .map_err(|error| setup_error(purpose, &error))?
         .dangerous()
-        .with_custom_certificate_verifier(Arc::new(Verifier {
-            known_keys: known,
-            authority,
-        })))
+        .with_custom_certificate_verifier(Arc::new(Verifier { known_keys, authority })))
 }
 
-fn member_client(own: &Credentials, what: &'static str, protocol: &[u8]) -> Result<ClientConfig, TlsError> {
-    let mut config = node_verifying_client(own.roots.clone(), own.known_keys.clone(), what)?
-        .with_client_auth_cert(own.chain.clone(), own.key.clone_key())
-        .map_err(|error| setup_error(what, &error))?;
+fn member_client(credentials: &Credentials, purpose: &'static str, protocol: &[u8]) -> Result<ClientConfig, TlsError> {
+    let mut config = node_verifying_client(credentials.roots.clone(), credentials.known_keys.clone(), purpose)?
+        .with_client_auth_cert(credentials.chain.clone(), credentials.key.clone_key())
+        .map_err(|error| setup_error(purpose, &error))?;
     config.alpn_protocols = vec![protocol.to_vec()];
     Ok(config)
 }
@@ -405,10 +396,10 @@ fn reserved_name(chain: &[CertificateDer<'_>], suffix: &str) -> Option<String> {
         GeneralName::DNSName(name) => Some(*name),
         _ => None,
     });
-    let mut members = dns.filter(|name| name.ends_with(RESERVED_SUFFIX));
-    let only = members.next()?;
-    if members.next().is_some() {
+    let mut reserved_names = dns.filter(|name| name.ends_with(RESERVED_SUFFIX));
+    let reserved = reserved_names.next()?;
+    if reserved_names.next().is_some() {
         return None;
     }
-    only.strip_suffix(suffix).map(str::to_owned)
+    reserved.strip_suffix(suffix).map(str::to_owned)
 }

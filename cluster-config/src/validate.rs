@@ -28,11 +28,11 @@ use crate::config::{ClusterConfig, Limits, NodeConfig, ServiceConfig};
 use crate::error::Problem;
 use crate::file::{ClusterFile, ClusterTable, LimitsTable, ServiceTable};
 use crate::limits::{
-    CONNECTIONS_DEFAULT, CONNECTIONS_HIGH, CONNECTIONS_PER_CLIENT_DEFAULT, CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT,
-    DELIVERY_LOG_DAYS_DEFAULT, DELIVERY_LOG_DAYS_MAX, GROUPS_DEFAULT, GROUPS_MAX, MESSAGE_BYTES_DEFAULT,
-    MESSAGE_BYTES_LOW, NODES_MAX, REMOVED_MAIL_DAYS_DEFAULT, REMOVED_MAIL_DAYS_MAX, REPLACE_AFTER_S_DEFAULT,
-    REPLACE_AFTER_S_MAX, SHELF_FULL_PERCENT_DEFAULT, SHELF_FULL_PERCENT_HIGH, SHELF_FULL_PERCENT_LOW,
-    SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX,
+    CONNECTION_LIMIT_MAX, CONNECTIONS_DEFAULT, CONNECTIONS_PER_CLIENT_DEFAULT,
+    CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT, DELIVERY_LOG_DAYS_DEFAULT, DELIVERY_LOG_DAYS_MAX, GROUPS_DEFAULT,
+    GROUPS_MAX, MESSAGE_BYTES_DEFAULT, MESSAGE_SIZE_LIMIT_MIN_BYTES, NODES_MAX, REMOVED_MAIL_DAYS_DEFAULT,
+    REMOVED_MAIL_DAYS_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX, SHELF_FULL_PERCENT_DEFAULT,
+    SHELF_FULL_PERCENT_MAX, SHELF_FULL_PERCENT_MIN, SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX,
 };
 use crate::mail_role::MailRole;
 use crate::name::Name;
@@ -76,7 +76,7 @@ impl<'a> Report<'a> {
         self.problems.push(Problem {
             line,
             key: key.to_owned(),
-            what: what.into(),
+            description: what.into(),
             advice: advice.into(),
         });
     }
@@ -122,23 +122,26 @@ impl<'a> Report<'a> {
 
     /// Resolves a path against the cluster file's directory, and removes `.` and `..`.
     fn path(&self, path: &Path) -> PathBuf {
-        let mut whole = PathBuf::new();
+        let mut resolved = PathBuf::new();
         for part in self.dir.join(path).components() {
             match part {
                 Component::CurDir => {}
                 Component::ParentDir => {
-                    whole.pop();
+                    resolved.pop();
                 }
-                part => whole.push(part),
+                part => resolved.push(part),
             }
         }
-        whole
+        resolved
     }
 
     fn https_url(&mut self, key: &str, text: &Spanned<String>, advice: &str) -> String {
         let url = text.get_ref();
-        let rest = url.strip_prefix("https://").unwrap_or_default();
-        if rest.is_empty() || rest.starts_with('/') || !rest.bytes().all(|byte| byte.is_ascii_graphic()) {
+        let after_scheme = url.strip_prefix("https://").unwrap_or_default();
+        if after_scheme.is_empty()
+            || after_scheme.starts_with('/')
+            || !after_scheme.bytes().all(|byte| byte.is_ascii_graphic())
+        {
             let what = format!("{url:?} is not a URL that begins with https://");
             self.add(Some(text.span()), key, what, advice);
         }
@@ -225,7 +228,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
         refuse_weak_passwords: cluster
             .refuse_weak_passwords
             .as_ref()
-            .is_some_and(|given| *given.get_ref()),
+            .is_some_and(|value| *value.get_ref()),
         service,
         acme,
         oauth,
@@ -238,8 +241,8 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
 }
 
 /// Rejects a directory that would clash with a node's files, or be wiped with a shelf.
-fn admin_dir(report: &mut Report<'_>, given: Option<&Spanned<PathBuf>>, nodes: &[NodeConfig]) -> PathBuf {
-    let dir = report.path(given.map_or(Path::new("admin"), |given| given.get_ref()));
+fn admin_dir(report: &mut Report<'_>, configured_dir: Option<&Spanned<PathBuf>>, nodes: &[NodeConfig]) -> PathBuf {
+    let dir = report.path(configured_dir.map_or(Path::new("admin"), |configured_dir| configured_dir.get_ref()));
     for node in nodes {
         let shelf = node.shelves.iter().find(|shelf| dir.starts_with(&shelf.path));
         if let Some(owner) = shelf
@@ -248,7 +251,7 @@ fn admin_dir(report: &mut Report<'_>, given: Option<&Spanned<PathBuf>>, nodes: &
         {
             let what = format!("{} belongs to {owner}", dir.display());
             report.add(
-                given.map(Spanned::span),
+                configured_dir.map(Spanned::span),
                 "cluster: admin_dir",
                 what,
                 "choose a directory of its own",
@@ -261,11 +264,11 @@ fn admin_dir(report: &mut Report<'_>, given: Option<&Spanned<PathBuf>>, nodes: &
 fn replication(report: &mut Report<'_>, cluster: &ClusterTable, nodes: &[NodeConfig]) -> usize {
     let shelves = nodes.iter().map(|node| node.shelves.len()).sum();
     let supported_max = replication_default(shelves);
-    let Some(wanted) = &cluster.replication else {
+    let Some(configured) = &cluster.replication else {
         return supported_max;
     };
     let key = "cluster: replication";
-    let number = *wanted.get_ref();
+    let number = *configured.get_ref();
     let (what, advice) = match number {
         1 => return 1,
         2 => (
@@ -282,7 +285,7 @@ fn replication(report: &mut Report<'_>, cluster: &ClusterTable, nodes: &[NodeCon
             "choose 1 or 3".to_owned(),
         ),
     };
-    report.add(Some(wanted.span()), key, what, advice);
+    report.add(Some(configured.span()), key, what, advice);
     supported_max
 }
 
@@ -305,7 +308,7 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
         zone: public::zone(report, table),
         floating_addresses: public::addresses(report, public::FLOATING, table.floating_addresses.as_ref()),
         certificate: certificate(report, table),
-        web: table.web.as_ref().is_some_and(|given| *given.get_ref()),
+        web: table.web.as_ref().is_some_and(|value| *value.get_ref()),
         mta_sts: None,
         plaintext_passwords_from: report.networks(
             "service: plaintext_passwords_from",
@@ -323,11 +326,16 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
 }
 
 /// Validates one list of service names. A name must not also be in `general_names`, which serve every role.
-fn service_names(report: &mut Report<'_>, key: &str, list: &[Spanned<String>], general: &[Domain]) -> Vec<Domain> {
+fn service_names(
+    report: &mut Report<'_>,
+    key: &str,
+    list: &[Spanned<String>],
+    general_names: &[Domain],
+) -> Vec<Domain> {
     let mut names = Vec::new();
     for text in list {
         if let Some(name) = service_name(report, key, text) {
-            if names.contains(&name) || general.contains(&name) {
+            if names.contains(&name) || general_names.contains(&name) {
                 let what = format!("{name} is listed twice");
                 report.add(Some(text.span()), key, what, "list each name once");
             }
@@ -362,14 +370,14 @@ fn certificate(report: &mut Report<'_>, table: &ServiceTable) -> Option<Certific
         }),
         (None, None) => None,
         (Some(path), None) | (None, Some(path)) => {
-            let (there, missing) = if table.key.is_some() {
+            let (present, missing) = if table.key.is_some() {
                 ("key", "certificate")
             } else {
                 ("certificate", "key")
             };
-            let what = format!("there is a {there} but no {missing}");
+            let what = format!("there is a {present} but no {missing}");
             let advice = format!("add service.{missing}, or leave both out and holdfast init generates them");
-            report.add(Some(path.span()), &format!("service: {there}"), what, advice);
+            report.add(Some(path.span()), &format!("service: {present}"), what, advice);
             None
         }
     }
@@ -380,7 +388,7 @@ fn limits(report: &mut Report<'_>, table: &LimitsTable) -> Limits {
         message_bytes_max: report.number(
             "limits: message_bytes_max",
             table.message_bytes_max.as_ref(),
-            MESSAGE_BYTES_LOW..=MESSAGE_BYTES_MAX,
+            MESSAGE_SIZE_LIMIT_MIN_BYTES..=MESSAGE_BYTES_MAX,
             MESSAGE_BYTES_DEFAULT,
         ),
         delivery_log_days: report.number(
@@ -398,7 +406,7 @@ fn limits(report: &mut Report<'_>, table: &LimitsTable) -> Limits {
         shelf_full_percent: report.number(
             "limits: shelf_full_percent",
             table.shelf_full_percent.as_ref(),
-            SHELF_FULL_PERCENT_LOW..=SHELF_FULL_PERCENT_HIGH,
+            SHELF_FULL_PERCENT_MIN..=SHELF_FULL_PERCENT_MAX,
             SHELF_FULL_PERCENT_DEFAULT,
         ),
         shelf_probation_s: report.number(
@@ -416,7 +424,7 @@ fn limits(report: &mut Report<'_>, table: &LimitsTable) -> Limits {
         connections_max: report.number(
             "limits: connections_max",
             table.connections_max.as_ref(),
-            1..=CONNECTIONS_HIGH,
+            1..=CONNECTION_LIMIT_MAX,
             CONNECTIONS_DEFAULT,
         ),
         has_explicit_per_client_limit: table.connections_per_client_max.is_some()
@@ -424,13 +432,13 @@ fn limits(report: &mut Report<'_>, table: &LimitsTable) -> Limits {
         connections_per_client_max: report.number(
             "limits: connections_per_client_max",
             table.connections_per_client_max.as_ref(),
-            1..=CONNECTIONS_HIGH,
+            1..=CONNECTION_LIMIT_MAX,
             CONNECTIONS_PER_CLIENT_DEFAULT,
         ),
         connections_per_client_per_second: report.number(
             "limits: connections_per_client_per_second",
             table.connections_per_client_per_second.as_ref(),
-            1..=CONNECTIONS_HIGH,
+            1..=CONNECTION_LIMIT_MAX,
             CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT,
         ),
     }

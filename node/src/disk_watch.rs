@@ -3,31 +3,33 @@
 
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use membership::context::NodeContext;
 use metrics::gauge;
 use net::budget::Uploads;
-use net::budget::limits::ROOM_EVERY;
+use net::budget::limits::FREE_SPACE_CHECK_INTERVAL;
 use node_base::worker::Worker;
 
 /// The worker that updates the upload budget.
 pub(crate) struct DiskWatch(pub(crate) Uploads, pub(crate) Arc<NodeContext>);
 
+#[async_trait]
 impl Worker for DiskWatch {
     const NAME: &'static str = "upload-budget";
 
     async fn work(&self) {
-        let Self(uploads, local) = self;
-        let full_percent = u64::from(local.config.limits.shelf_full_percent);
+        let Self(uploads, node) = self;
+        let full_percent = u64::from(node.config.limits.shelf_full_percent);
         loop {
-            let shelves = local.shelf_rows();
+            let shelves = node.shelf_rows();
             let in_use = shelves.iter().filter(|shelf| shelf.state.is_in_use());
             let sizes = in_use.filter_map(|shelf| shelf.free_bytes.zip(shelf.total_bytes));
             let usable_bytes = sizes.map(|(free, total)| free.saturating_sub(total / 100 * (100 - full_percent)));
             uploads.set_free_space(usable_bytes.fold(0, u64::saturating_add));
-            let held = uploads.total_charge();
-            gauge!("holdfast_unfinished_bytes", "on" => "memory").set(held.memory_bytes as f64);
-            gauge!("holdfast_unfinished_bytes", "on" => "disk").set(held.disk_bytes as f64);
-            tokio::time::sleep(ROOM_EVERY).await;
+            let usage = uploads.total_charge();
+            gauge!("holdfast_unfinished_bytes", "on" => "memory").set(usage.memory_bytes as f64);
+            gauge!("holdfast_unfinished_bytes", "on" => "disk").set(usage.disk_bytes as f64);
+            tokio::time::sleep(FREE_SPACE_CHECK_INTERVAL).await;
         }
     }
 }

@@ -9,9 +9,9 @@ use std::time::Duration;
 use clap::{CommandFactory, Parser};
 use cluster_config::admin::LimitRow;
 use nix::sys::stat::fstat;
-use node::boot::{ExitReason, Removed};
+use node::boot::{ExitReason, RemovedError};
 use node::every_limit;
-use node::limits::RUNTIME_END_WITHIN;
+use node::limits::RUNTIME_SHUTDOWN_TIMEOUT;
 use tikv_jemallocator::Jemalloc;
 use tracing::{Level, Metadata};
 use tracing_subscriber::EnvFilter;
@@ -76,17 +76,17 @@ static ALLOCATOR: Jemalloc = Jemalloc;
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
     if arguments.limits || arguments.man {
-        return print_output(if arguments.man { man() } else { limits() });
+        return print_output(if arguments.man { man_page() } else { limits_json() });
     }
-    let for_journal = is_read_by_journal();
+    let for_journal = is_stderr_journal();
     init_tracing(arguments.json_log, for_journal);
     match run(&arguments) {
-        Ok(ending) => ending.status().into(),
+        Ok(exit_reason) => exit_reason.status().into(),
         Err(error) => {
             let priority = if for_journal { priority(Level::ERROR) } else { "" };
             eprintln!("{priority}holdfast-node: {error:#}");
-            if error.is::<Removed>() {
-                Removed::STATUS.into()
+            if error.is::<RemovedError>() {
+                RemovedError::STATUS.into()
             } else {
                 ExitCode::FAILURE
             }
@@ -95,14 +95,14 @@ fn main() -> ExitCode {
 }
 
 /// Returns all limits as JSON, for tools that have no node to query.
-fn limits() -> io::Result<Vec<u8>> {
+fn limits_json() -> io::Result<Vec<u8>> {
     let rows: Vec<LimitRow> = every_limit().into_iter().map(LimitRow::from).collect();
     let mut text = serde_json::to_vec_pretty(&rows)?;
     text.push(b'\n');
     Ok(text)
 }
 
-fn man() -> io::Result<Vec<u8>> {
+fn man_page() -> io::Result<Vec<u8>> {
     let mut page = Vec::new();
     // Use section 8, because holdfast-node(1) is the page of the command `holdfast node`.
     clap_mangen::Man::new(Arguments::command())
@@ -123,10 +123,10 @@ fn print_output(text: io::Result<Vec<u8>>) -> ExitCode {
 }
 
 fn check_backup() -> anyhow::Result<()> {
-    let (order, scratch) = (serde_json::from_reader(io::stdin().lock())?, env::temp_dir());
-    let check = Box::pin(backup::check_by_replay(&order, &scratch));
-    let replayed = tokio::runtime::Runtime::new()?.block_on(check)?;
-    Ok(serde_json::to_writer(io::stdout().lock(), &replayed)?)
+    let (request, scratch) = (serde_json::from_reader(io::stdin().lock())?, env::temp_dir());
+    let check = Box::pin(backup::check_by_replay(&request, &scratch));
+    let findings = tokio::runtime::Runtime::new()?.block_on(check)?;
+    Ok(serde_json::to_writer(io::stdout().lock(), &findings)?)
 }
 
 fn survey_backup() -> anyhow::Result<()> {
@@ -150,14 +150,21 @@ fn run(arguments: &Arguments) -> anyhow::Result<ExitReason> {
     if arguments.init_shelves {
         return node::boot::make_shelves(config, node).map(|()| ExitReason::Stop);
     }
-    let knows = mail_model::Level(arguments.knows_level);
+    let max_supported_level = mail_model::Level(arguments.knows_level);
     if arguments.knows_level < SUPPORTED_LEVEL {
-        tracing::warn!("this program knows levels up to {SUPPORTED_LEVEL}, and runs as one that knows {knows}");
+        tracing::warn!(
+            "this program knows levels up to {SUPPORTED_LEVEL}, and runs as one that knows {max_supported_level}"
+        );
     }
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
-    let key_ahead = Duration::from_secs(u64::from(arguments.key_clock_ahead) * 86_400);
-    let outcome = runtime.block_on(Box::pin(node::boot::run(config, node, knows, key_ahead)));
-    runtime.shutdown_timeout(RUNTIME_END_WITHIN);
+    let key_age_offset = Duration::from_secs(u64::from(arguments.key_clock_ahead) * 86_400);
+    let outcome = runtime.block_on(Box::pin(node::boot::run(
+        config,
+        node,
+        max_supported_level,
+        key_age_offset,
+    )));
+    runtime.shutdown_timeout(RUNTIME_SHUTDOWN_TIMEOUT);
     outcome
 }
 
@@ -165,24 +172,24 @@ fn init_tracing(as_json: bool, for_journal: bool) {
     // openraft warns twice a second for each unreachable replica. We log an unreachable node or shelf once instead.
     let filter = EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new("info,openraft=error"));
     let writer = if for_journal {
-        BoxMakeWriter::new(Journal)
+        BoxMakeWriter::new(JournalWriter)
     } else {
         BoxMakeWriter::new(io::stderr)
     };
-    let lines = tracing_subscriber::fmt().with_env_filter(filter).with_writer(writer);
+    let subscriber = tracing_subscriber::fmt().with_env_filter(filter).with_writer(writer);
     if as_json {
-        lines.json().init();
+        subscriber.json().init();
     } else if for_journal {
         // The systemd journal adds its own timestamps.
-        lines.with_ansi(false).without_time().init();
+        subscriber.with_ansi(false).without_time().init();
     } else {
-        lines.with_ansi(false).init();
+        subscriber.with_ansi(false).init();
     }
 }
 
 /// Whether standard error goes to the systemd journal. A shell started by systemd inherits `JOURNAL_STREAM`, but has a different
 /// standard error.
-fn is_read_by_journal() -> bool {
+fn is_stderr_journal() -> bool {
     let journal = env::var("JOURNAL_STREAM").ok();
     journal.is_some_and(|journal| {
         fstat(io::stderr()).is_ok_and(|stderr| journal == format!("{}:{}", stderr.st_dev, stderr.st_ino))
@@ -200,12 +207,12 @@ fn priority(level: Level) -> &'static str {
 }
 
 /// Writes to standard error with the priority prefixes of the systemd journal.
-struct Journal;
+struct JournalWriter;
 
 /// Writes one log line with the given priority prefix.
 struct JournalLine(&'static str);
 
-impl MakeWriter<'_> for Journal {
+impl MakeWriter<'_> for JournalWriter {
     type Writer = JournalLine;
 
     fn make_writer(&self) -> JournalLine {
@@ -253,10 +260,10 @@ mod tests {
 
     #[test]
     fn config_and_node_are_required_except_for_info_options() {
-        let is_taken = |line: &str| Arguments::try_parse_from(line.split(' ')).is_ok();
-        assert!(is_taken("holdfast-node --limits") && is_taken("holdfast-node --man"));
-        assert!(!is_taken("holdfast-node") && !is_taken("holdfast-node --config a"));
-        assert!(!is_taken("holdfast-node --limits --node n1"));
+        let is_accepted = |line: &str| Arguments::try_parse_from(line.split(' ')).is_ok();
+        assert!(is_accepted("holdfast-node --limits") && is_accepted("holdfast-node --man"));
+        assert!(!is_accepted("holdfast-node") && !is_accepted("holdfast-node --config a"));
+        assert!(!is_accepted("holdfast-node --limits --node n1"));
     }
 
     #[test]
@@ -267,9 +274,9 @@ mod tests {
 
     #[test]
     fn limits_and_man_output_are_complete() {
-        let limits = String::from_utf8(limits().unwrap()).unwrap();
+        let limits = String::from_utf8(limits_json().unwrap()).unwrap();
         assert!(limits.contains("\"RECIPIENTS_MAX\"") && limits.contains("\"replication: quic\""));
-        let man = String::from_utf8(man().unwrap()).unwrap();
+        let man = String::from_utf8(man_page().unwrap()).unwrap();
         assert!(man.contains(".TH holdfast-node 8"), "{man}");
         assert!(man.contains("init\\-shelves") && man.contains("Examples"), "{man}");
     }

@@ -8,6 +8,7 @@ use std::time::UNIX_EPOCH;
 
 use accounts::DROP_REASONS;
 use anyhow::Context;
+use async_trait::async_trait;
 use auth::LOGIN_OUTCOMES;
 use axum::Router;
 use axum::extract::State;
@@ -25,11 +26,11 @@ use node_base::clock::now_ms;
 use node_base::events::EventKind;
 use node_base::worker::Worker;
 
-use crate::limits::GAUGES_EVERY;
+use crate::limits::GAUGE_UPDATE_INTERVAL;
 use crate::status::NodeStatus;
 
 /// The content type of the text format that Prometheus reads.
-const FORMAT: &str = "text/plain; version=0.0.4; charset=utf-8";
+const METRICS_CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 /// The metrics recorder of this process.
 pub(crate) struct Metrics {
@@ -42,6 +43,7 @@ struct MetricsState {
     status: Arc<NodeStatus>,
 }
 
+#[async_trait]
 impl Worker for MetricsState {
     const NAME: &'static str = "gauges";
 
@@ -49,7 +51,7 @@ impl Worker for MetricsState {
         loop {
             update_gauges(&self.status);
             self.handle.run_upkeep();
-            tokio::time::sleep(GAUGES_EVERY).await;
+            tokio::time::sleep(GAUGE_UPDATE_INTERVAL).await;
         }
     }
 }
@@ -321,11 +323,11 @@ fn describe_limits() {
     }
 }
 
-async fn serve_metrics(State(app): State<MetricsState>) -> impl IntoResponse {
-    update_gauges(&app.status);
-    let shelf_names: Vec<String> = app
+async fn serve_metrics(State(state): State<MetricsState>) -> impl IntoResponse {
+    update_gauges(&state.status);
+    let shelf_names: Vec<String> = state
         .status
-        .local
+        .node
         .shelves
         .iter()
         .map(|shelf| shelf.name.clone())
@@ -338,12 +340,12 @@ async fn serve_metrics(State(app): State<MetricsState>) -> impl IntoResponse {
             .and_then(|rest| rest.split_once("shelf=\"")?.1.split_once('"'));
         shelf.is_none_or(|(name, _)| shelf_names.iter().any(|shelf_names| shelf_names == name))
     };
-    let text: String = app.handle.render().split_inclusive('\n').filter(is_current).collect();
-    ([(header::CONTENT_TYPE, FORMAT)], text)
+    let text: String = state.handle.render().split_inclusive('\n').filter(is_current).collect();
+    ([(header::CONTENT_TYPE, METRICS_CONTENT_TYPE)], text)
 }
 
-async fn health(State(app): State<MetricsState>) -> impl IntoResponse {
-    match app.status.local.unhealthy_reason() {
+async fn health(State(state): State<MetricsState>) -> impl IntoResponse {
+    match state.status.node.unhealthy_reason() {
         None => (StatusCode::OK, "ok\n".to_owned()),
         Some(problem) => (StatusCode::SERVICE_UNAVAILABLE, format!("{problem}\n")),
     }
@@ -362,45 +364,46 @@ fn update_gauges(status: &NodeStatus) {
             let is_current = f64::from(u8::from(shelf.state == state));
             gauge!("holdfast_shelf_state", "shelf" => name.clone(), "state" => state.as_str()).set(is_current);
         }
-        let scrubbed = shelf.scrubbed_ms.unwrap_or(0) / 1_000;
-        gauge!("holdfast_shelf_scrubbed_seconds", "shelf" => name.clone()).set(scrubbed as f64);
+        let scrubbed_s = shelf.scrubbed_ms.unwrap_or(0) / 1_000;
+        gauge!("holdfast_shelf_scrubbed_seconds", "shelf" => name.clone()).set(scrubbed_s as f64);
         if let (Some(free), Some(total)) = (shelf.free_bytes, shelf.total_bytes) {
             gauge!("holdfast_shelf_free_bytes", "shelf" => name.clone()).set(free as f64);
             gauge!("holdfast_shelf_bytes", "shelf" => name).set(total as f64);
         }
     }
-    for shelf in status.local.shelves.iter() {
+    for shelf in status.node.shelves.iter() {
         let bytes = shelf.write_buffer_bytes() as f64;
         gauge!("holdfast_shelf_write_buffer_bytes", "shelf" => shelf.name.clone()).set(bytes);
     }
-    gauge!("holdfast_block_cache_bytes").set(status.local.pool.cache_used_bytes() as f64);
+    gauge!("holdfast_block_cache_bytes").set(status.node.pool.cache_used_bytes() as f64);
     let groups = report
         .seats
         .as_ref()
-        .map_or(status.local.plan.groups.len(), |seats| seats.groups.len());
+        .map_or(status.node.plan.groups.len(), |seats| seats.groups.len());
     gauge!("holdfast_groups").set(groups as f64);
-    gauge!("holdfast_uptime_seconds").set(status.local.started.elapsed().as_secs_f64());
-    for (name, end) in [
+    gauge!("holdfast_uptime_seconds").set(status.node.started.elapsed().as_secs_f64());
+    for (name, expiry) in [
         ("service", status.certificate.earliest_expiry()),
         ("node", status.node_certificate_expiry),
     ] {
-        let end = end.duration_since(UNIX_EPOCH).unwrap_or_default();
-        gauge!("holdfast_certificate_end_seconds", "certificate" => name).set(end.as_secs_f64());
+        let expiry = expiry.duration_since(UNIX_EPOCH).unwrap_or_default();
+        gauge!("holdfast_certificate_end_seconds", "certificate" => name).set(expiry.as_secs_f64());
     }
-    gauge!("holdfast_certificate_ordered", "certificate" => "service").set(u8::from(status.certificate.is_ordered()));
-    let lists = status.screening.lists().subscriptions(&status.local.name);
+    gauge!("holdfast_certificate_ordered", "certificate" => "service")
+        .set(u8::from(status.certificate.has_all_acme_certificates()));
+    let lists = status.screening.lists().subscriptions(&status.node.name);
     gauge!("holdfast_lists_failing").set(lists.iter().filter(|list| list.warning.is_some()).count() as f64);
     gauge!("holdfast_certificates_failing").set(report.certificates.len() as f64);
     let failing = Vec::from_iter(report.filters.iter().filter(|row| row.trouble.is_some()));
     gauge!("holdfast_filter_hosts_failing").set(failing.len() as f64);
     gauge!("holdfast_filter_absent").set(u8::from(failing.iter().any(|row| row.all_hosts_down(&report.filters))));
     let replicas = &report.replicas;
-    let behind = replicas
+    let apply_lags = replicas
         .iter()
         .map(|replica| replica.committed_index.saturating_sub(replica.applied_index));
     gauge!("holdfast_replicas").set(replicas.len() as f64);
     gauge!("holdfast_replicas_leading").set(replicas.iter().filter(|replica| replica.leads).count() as f64);
-    gauge!("holdfast_replicas_behind_entries").set(behind.sum::<u64>() as f64);
+    gauge!("holdfast_replicas_behind_entries").set(apply_lags.sum::<u64>() as f64);
     let crowded = report.crowding.chunk_by(|one, next| one.0 == next.0);
     gauge!("holdfast_groups_crowded").set(crowded.count() as f64);
     gauge!("holdfast_nodes_silent").set(report.dead_nodes.len() as f64);

@@ -20,7 +20,7 @@ use crate::every_limit;
 
 /// A handle to the state of each service that has a status.
 pub(crate) struct NodeStatus {
-    pub(crate) local: Arc<NodeContext>,
+    pub(crate) node: Arc<NodeContext>,
     /// The certificate that mail clients see.
     pub(crate) certificate: Arc<ServiceCertificate>,
     /// The expiry of the certificate that other nodes and administrators see.
@@ -31,7 +31,7 @@ pub(crate) struct NodeStatus {
     /// Which addresses of this node may send directly to MX hosts.
     pub(crate) fitness: Fitness,
     /// The mail that rate limits are holding back.
-    pub(crate) held: HeldMail,
+    pub(crate) held_mail: HeldMail,
     /// The undeliverable mail of the groups that this node leads.
     pub(crate) undeliverable: watch::Sender<UndeliverableMail>,
     pub(crate) backup: BackupStatus,
@@ -47,50 +47,55 @@ impl NodeStatus {
 
     /// Returns the status of the node and of all its services.
     pub(crate) fn report(&self) -> NodeReport {
-        let local = &self.local;
-        let health = local.replicator.health();
-        let view = local.directory_view.borrow().clone();
+        let node_context = &self.node;
+        let health = node_context.replicator.health();
+        let view = node_context.directory_view.borrow().clone();
         NodeReport {
-            cluster: local.plan.cluster.to_string(),
-            node: local.name.clone(),
+            cluster: node_context.plan.cluster.to_string(),
+            node: node_context.name.clone(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             pid: std::process::id(),
-            uptime_s: local.started.elapsed().as_secs(),
-            shelves: local.shelf_rows(),
-            replicas: local.replica_rows(),
-            dead_nodes: health.dead.iter().map(|node| local.names.node(*node)).collect(),
-            last_group: local.plan.last_contiguous_group(),
-            clock: local.clock_warning(),
-            key: local.key.warning(),
-            inventory: local.machines.problem.borrow().clone(),
+            uptime_s: node_context.started.elapsed().as_secs(),
+            shelves: node_context.shelf_rows(),
+            replicas: node_context.replica_rows(),
+            dead_nodes: health.dead.iter().map(|node| node_context.names.node(*node)).collect(),
+            last_group: node_context.plan.last_contiguous_group(),
+            clock: node_context.clock_warning(),
+            key: node_context.key.warning(),
+            inventory: node_context.machines.problem.borrow().clone(),
             workers: self.workers.rows(),
             seats: (!view.seats.is_empty()).then(|| SeatsReport {
                 goal: view.seats.goal.into(),
                 groups: view.open_groups().map(|group| group.0).collect(),
                 as_of: view.applied_index,
             }),
-            crowding: local.crowding(),
-            certificates: acme::problem_rows(local, &self.acme),
-            sending: [self.fitness.problems(&local.name), Vec::from_iter(self.dkim.problem())].concat(),
-            filters: self.screening.filters().rows(&local.name),
-            screening: self
-                .screening
-                .problems(&local.name, local.allowed_level.last_seen().map(|mark| mark.level)),
-            held: self.held.rows(),
+            crowding: node_context.crowding(),
+            certificates: acme::problem_rows(node_context, &self.acme),
+            sending: [
+                self.fitness.problems(&node_context.name),
+                Vec::from_iter(self.dkim.problem()),
+            ]
+            .concat(),
+            filters: self.screening.filters().rows(&node_context.name),
+            screening: self.screening.problems(
+                &node_context.name,
+                node_context.allowed_level.last_seen().map(|mark| mark.level),
+            ),
+            held: self.held_mail.rows(),
             undeliverable: *self.undeliverable.borrow(),
-            backup: self.backup.borrow().problems(&local.names, now_ms()),
-            knows: Some(local.max_known_level.0),
-            allowed: local.allowed_level.last_seen().map(Into::into),
+            backup: self.backup.borrow().problems(&node_context.names, now_ms()),
+            knows: Some(node_context.max_known_level.0),
+            allowed: node_context.allowed_level.last_seen().map(Into::into),
         }
     }
 
     /// Returns the settings and limits that the node runs with.
     pub(crate) fn settings(&self) -> NodeSettings {
-        let local = &self.local;
+        let node_context = &self.node;
         NodeSettings {
-            node: local.name.clone(),
+            node: node_context.name.clone(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
-            settings: local.config.settings.clone(),
+            settings: node_context.config.settings.clone(),
             limits: every_limit().into_iter().map(Into::into).collect(),
         }
     }

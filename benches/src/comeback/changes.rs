@@ -41,7 +41,7 @@ impl Changes {
     }
 
     /// Returns the counts after all changes. The expunged messages were `\Seen`, and so is every second new message.
-    pub(super) fn result(self) -> Counts {
+    pub(super) fn expected_counts(self) -> Counts {
         Counts {
             messages: self.messages - self.expunged() + self.new_messages(),
             unseen: (self.messages + self.new_messages()) / 2 - self.read(),
@@ -52,11 +52,11 @@ impl Changes {
     pub(super) async fn read_and_expunge(self, client: &mut Client) -> anyhow::Result<()> {
         client.run("SELECT INBOX").await?;
         for start in (0..self.messages).step_by(STRIDE) {
-            let (first, second, gone) = (start + 11, start + 61, start + 40);
+            let (first, second, expunged_uid) = (start + 11, start + 61, start + 40);
             for command in [
                 format!("UID STORE {first},{second} +FLAGS.SILENT (\\Seen)"),
-                format!("UID STORE {gone} +FLAGS.SILENT (\\Deleted)"),
-                format!("UID EXPUNGE {gone}"),
+                format!("UID STORE {expunged_uid} +FLAGS.SILENT (\\Deleted)"),
+                format!("UID EXPUNGE {expunged_uid}"),
             ] {
                 client.run(&command).await?;
             }
@@ -64,10 +64,10 @@ impl Changes {
         Ok(())
     }
 
-    pub(super) async fn append(self, client: &mut Client, stock: &MessageGenerator) -> anyhow::Result<()> {
+    pub(super) async fn append(self, client: &mut Client, generator: &MessageGenerator) -> anyhow::Result<()> {
         let end = self.messages + self.new_messages();
         for from in (self.messages..end).step_by(FILL_BATCH) {
-            client.append(stock, from..end.min(from + FILL_BATCH), true).await?;
+            client.append(generator, from..end.min(from + FILL_BATCH), true).await?;
         }
         Ok(())
     }

@@ -33,11 +33,15 @@ pub(super) async fn metered<T>(
 }
 
 async fn relay(mut client_stream: TcpStream, server: SocketAddr, octets: &Cell<usize>) -> io::Result<()> {
-    let mut far = TcpStream::connect(server).await?;
+    let mut server_stream = TcpStream::connect(server).await?;
     client_stream.set_nodelay(true)?;
-    far.set_nodelay(true)?;
-    let ((from_near, to_near), (from_far, to_far)) = (client_stream.split(), far.split());
-    tokio::try_join!(forward(from_near, to_far, octets), forward(from_far, to_near, octets)).map(drop)
+    server_stream.set_nodelay(true)?;
+    let ((from_client, to_client), (from_server, to_server)) = (client_stream.split(), server_stream.split());
+    tokio::try_join!(
+        forward(from_client, to_server, octets),
+        forward(from_server, to_client, octets)
+    )
+    .map(drop)
 }
 
 async fn forward(

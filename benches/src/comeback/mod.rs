@@ -22,7 +22,7 @@ use self::meter::metered;
 use self::programs::Program;
 use crate::fill::{self, Mailbox};
 use crate::imap::{Client, ConnectMode};
-use crate::limits::{AWAY_DAYS, MAILBOX_MESSAGES_MAX, SHORT_MESSAGE_BYTES};
+use crate::limits::{MAILBOX_MESSAGES_MAX, OFFLINE_DAYS, SHORT_MESSAGE_BYTES};
 use crate::message::{Kind, MessageGenerator};
 use crate::report::{Results, SpeedFormat, format_number, table};
 use crate::server::Clock;
@@ -46,36 +46,36 @@ pub(crate) struct Options {
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let copies = turns::server_temp_dir(dir)?;
-    let later = Clock::ahead(AWAY_DAYS, copies.path())?;
+    let future_clock = Clock::ahead(OFFLINE_DAYS, copies.path())?;
     let mut comeback = Comeback {
         bench: Bench::start(dir, &options.turns)?,
         changes: Changes {
             messages: options.messages / STRIDE * STRIDE,
         },
         programs: &options.clients,
-        copies: copies.path(),
+        client_dirs_root: copies.path(),
     };
-    comeback.prepare(&later)?;
+    comeback.prepare(&future_clock)?;
     let sizes = [comeback.changes.messages, comeback.changes.count()].map(|number| number.to_string());
     let cell = |program: &Program| Cell::new([program.name(), &sizes[0], &sizes[1]], "");
-    let mut findings = Results {
+    let mut results = Results {
         title: "Clients that come back after a month",
         headings: vec!["client", "messages", "changes"],
         cells: options.clients.iter().map(cell).collect(),
         unit: "visit",
-        shown: SpeedFormat::Time,
+        speed_format: SpeedFormat::Time,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
     let mut octets = vec![vec![0; comeback.bench.servers.len()]; options.clients.len()];
-    for round in 1..=findings.rounds {
+    for round in 1..=results.rounds {
         for (cell, octets) in octets.iter_mut().enumerate() {
             for server in comeback.bench.order(round) {
-                octets[server] = comeback.measure_resync(TurnId { cell, server, round }, &mut findings)?;
+                octets[server] = comeback.measure_resync(TurnId { cell, server, round }, &mut results)?;
             }
         }
     }
-    findings.print(&comeback.bench.servers)?;
+    results.print(&comeback.bench.servers)?;
     comeback.print_octets(&octets);
     comeback.bench.stop()
 }
@@ -85,29 +85,29 @@ struct Comeback<'a> {
     changes: Changes,
     programs: &'a [Program],
     /// Parent of the clients' directories.
-    copies: &'a Path,
+    client_dirs_root: &'a Path,
 }
 
 impl Comeback<'_> {
     /// Returns the directory with the client's state for a server, as it was when the client went offline.
-    fn copy_of(&self, program: Program, server: usize) -> PathBuf {
-        self.copies.join(format!("{}-{server}", program.name()))
+    fn client_dir(&self, program: Program, server: usize) -> PathBuf {
+        self.client_dirs_root.join(format!("{}-{server}", program.name()))
     }
 
-    fn prepare(&mut self, later: &Clock) -> anyhow::Result<()> {
+    fn prepare(&mut self, future_clock: &Clock) -> anyhow::Result<()> {
         for server in 0..self.bench.servers.len() {
             self.bench.runtime.block_on(self.initial_sync(server))?;
         }
         for server in &mut self.bench.servers {
-            server.restart_with(later.clone())?;
+            server.restart_with(future_clock.clone())?;
         }
         // Let the nodes sweep expired data.
-        sleep(mailstore::limits::SWEEP_EVERY);
-        let stock = MessageGenerator::of(Kind::Conversations, SHORT_MESSAGE_BYTES);
+        sleep(mailstore::limits::SWEEP_INTERVAL);
+        let generator = MessageGenerator::with_kind(Kind::Conversations, SHORT_MESSAGE_BYTES);
         for server in &mut self.bench.servers {
             self.bench.runtime.block_on(async {
                 let mut client = log_in(server.imap[0]).await?;
-                self.changes.append(&mut client, &stock).await?;
+                self.changes.append(&mut client, &generator).await?;
                 client.log_out().await
             })?;
             server.settle()?;
@@ -117,8 +117,8 @@ impl Comeback<'_> {
         Ok(())
     }
 
-    async fn initial_sync(&self, at: usize) -> anyhow::Result<()> {
-        let server = &self.bench.servers[at];
+    async fn initial_sync(&self, server_index: usize) -> anyhow::Result<()> {
+        let server = &self.bench.servers[server_index];
         let mailbox = Mailbox {
             account: ACCOUNT,
             messages: self.changes.messages,
@@ -127,7 +127,7 @@ impl Comeback<'_> {
         };
         fill::fill(server, mailbox).await?;
         for program in self.programs {
-            let (dir, started) = (self.copy_of(*program, at), Instant::now());
+            let (dir, started) = (self.client_dir(*program, server_index), Instant::now());
             fs::create_dir(&dir).with_context(|| format!("make {}", dir.display()))?;
             program.sync_mailbox(server.imap[0], &dir).await?;
             let seconds = started.elapsed().as_secs_f64();
@@ -139,15 +139,18 @@ impl Comeback<'_> {
     }
 
     /// Returns the octets transferred.
-    fn measure_resync(&mut self, which: TurnId, findings: &mut Results) -> anyhow::Result<usize> {
-        let program = self.programs[which.cell];
-        let (before, dir) = (self.copy_of(program, which.server), self.copies.join("turn"));
-        self.bench.runtime.block_on(program.copy(&before, &dir))?;
-        self.bench.servers[which.server].restart(true)?;
+    fn measure_resync(&mut self, turn_id: TurnId, results: &mut Results) -> anyhow::Result<usize> {
+        let program = self.programs[turn_id.cell];
+        let (saved_dir, dir) = (
+            self.client_dir(program, turn_id.server),
+            self.client_dirs_root.join("turn"),
+        );
+        self.bench.runtime.block_on(program.copy(&saved_dir, &dir))?;
+        self.bench.servers[turn_id.server].restart(true)?;
         // Dovecot is still starting the processes that wait for clients.
-        self.bench.servers[which.server].settle()?;
+        self.bench.servers[turn_id.server].settle()?;
         let mut octets = 0;
-        let turn = self.bench.turn(which, async |server| {
+        let turn = self.bench.turn(turn_id, async |server| {
             let started = Instant::now();
             // With several nodes, this is a different node than at the first visit.
             let address = server.imap[server.imap.len() - 1];
@@ -159,9 +162,9 @@ impl Comeback<'_> {
                 latencies: vec![took.as_secs_f64()],
             })
         })?;
-        findings.add(turn, &self.bench.servers);
+        results.add(turn, &self.bench.servers);
         let checked = program.check(&dir, self.changes);
-        checked.with_context(|| format!("resynchronize with {}", self.bench.servers[which.server].name))?;
+        checked.with_context(|| format!("resynchronize with {}", self.bench.servers[turn_id.server].name))?;
         fs::remove_dir_all(&dir).with_context(|| format!("remove {}", dir.display()))?;
         Ok(octets)
     }

@@ -50,28 +50,32 @@ impl Program {
     /// Copies the directory of a client.
     pub(super) async fn copy(self, from: &Path, to: &Path) -> anyhow::Result<()> {
         // mbsync renames messages and replaces its state file, so hard links are sufficient.
-        let how = if self == Self::Mbsync { "-al" } else { "-a" };
-        run_checked(Command::new("cp").arg(how).arg(from).arg(to))
+        let cp_flags = if self == Self::Mbsync { "-al" } else { "-a" };
+        run_checked(Command::new("cp").arg(cp_flags).arg(from).arg(to))
             .await
             .map(drop)
     }
 
     /// Fails unless the client received all changes at its last visit.
     pub(super) fn check(self, dir: &Path, changes: Changes) -> anyhow::Result<()> {
-        let Counts { messages, unseen } = changes.result();
-        let (what, wanted) = match self {
+        let Counts { messages, unseen } = changes.expected_counts();
+        let (description, expected) = match self {
             Self::Qresync => (
                 "changed and vanished messages",
                 format!("{} {}", changes.read() + changes.new_messages(), changes.expunged()),
             ),
             Self::Mbsync | Self::Evolution => ("messages and unseen ones", format!("{messages} {unseen}")),
         };
-        let found = match self {
+        let actual = match self {
             Self::Mbsync => count_maildir(&dir.join("INBOX"))?,
             Self::Qresync | Self::Evolution => fs::read_to_string(dir.join(RESULT_FILE))?,
         };
-        let found = found.trim();
-        ensure!(found == wanted, "{} knows of {found} {what}, not {wanted}", self.name());
+        let actual = actual.trim();
+        ensure!(
+            actual == expected,
+            "{} knows of {actual} {description}, not {expected}",
+            self.name()
+        );
         Ok(())
     }
 }
@@ -79,8 +83,8 @@ impl Program {
 async fn qresync(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
     let mut client = log_in(server).await?;
     client.run("ENABLE QRESYNC").await?;
-    let memory = fs::read_to_string(dir.join(STATE_FILE)).unwrap_or_default();
-    let selected = if let Some((next, state)) = memory.split_once(' ') {
+    let saved_state = fs::read_to_string(dir.join(STATE_FILE)).unwrap_or_default();
+    let selected = if let Some((next, state)) = saved_state.split_once(' ') {
         let selected = client.run(&format!("SELECT INBOX (QRESYNC ({state}))")).await?;
         client.run(&format!("UID FETCH {next}:* (ENVELOPE)")).await?;
         selected
@@ -88,21 +92,21 @@ async fn qresync(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
         client.run("SELECT INBOX").await?
     };
     let code = |name: &str| {
-        let rest = selected.after(&format!("OK [{name} "));
+        let rest = selected.text_after(&format!("OK [{name} "));
         let value = rest.and_then(|rest| Some(rest.split_once(']')?.0));
         value.with_context(|| format!("the SELECT response has no {name}"))
     };
-    let memory = [code("UIDNEXT")?, code("UIDVALIDITY")?, code("HIGHESTMODSEQ")?];
-    fs::write(dir.join(STATE_FILE), memory.join(" "))?;
+    let saved_state = [code("UIDNEXT")?, code("UIDVALIDITY")?, code("HIGHESTMODSEQ")?];
+    fs::write(dir.join(STATE_FILE), saved_state.join(" "))?;
     fs::write(
         dir.join(RESULT_FILE),
-        format!("{} {}", selected.fetched, vanished(&selected)),
+        format!("{} {}", selected.fetched, count_vanished(&selected)),
     )?;
     client.log_out().await
 }
 
 /// Counts the UIDs in the VANISHED responses. No two expunged UIDs are adjacent, so the UID sets contain no ranges.
-fn vanished(answer: &Response) -> usize {
+fn count_vanished(answer: &Response) -> usize {
     let lines = answer.lines.iter();
     let sets = lines.filter_map(|line| line.strip_prefix("* VANISHED (EARLIER) "));
     sets.flat_map(|set| set.split(',')).count()
@@ -148,7 +152,7 @@ async fn evolution(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
 /// Runs a command and returns its standard output. Fails on a non-zero exit status.
 async fn run_checked(command: &mut Command) -> anyhow::Result<Vec<u8>> {
     let output = command.stdin(Stdio::null()).kill_on_drop(true).output().await?;
-    let said = String::from_utf8_lossy(&output.stderr);
-    ensure!(output.status.success(), "{}: {said}", output.status);
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    ensure!(output.status.success(), "{}: {stderr}", output.status);
     Ok(output.stdout)
 }

@@ -11,7 +11,7 @@ impl Client {
     /// `\Seen`. Returns once all are acknowledged.
     pub(crate) async fn append(
         &mut self,
-        stock: &MessageGenerator,
+        generator: &MessageGenerator,
         numbers: Range<usize>,
         is_multi: bool,
     ) -> anyhow::Result<()> {
@@ -23,7 +23,7 @@ impl Client {
                 tag = self.next_tag();
                 octets.extend_from_slice(format!("\r\n{tag} APPEND INBOX").as_bytes());
             }
-            stock.write(number as u64, &mut text);
+            generator.write(number as u64, &mut text);
             let flags = if number % 2 == 0 { "()" } else { "(\\Seen)" };
             octets.extend_from_slice(format!(" {flags} {{{}+}}\r\n", text.len()).as_bytes());
             octets.extend_from_slice(&text);

@@ -21,7 +21,7 @@ use tokio::time::timeout;
 use self::reply::{Part, Scanner};
 use self::stream::Stream;
 pub(crate) use self::stream::Tls;
-use crate::limits::{ACCOUNTS, ANSWER_WITHIN, CLIENT_READ_BYTES};
+use crate::limits::{ACCOUNTS, CLIENT_READ_BYTES, REPLY_TIMEOUT};
 use crate::server::Server;
 
 /// How a client connects.
@@ -37,7 +37,7 @@ pub(crate) struct Client {
     address: SocketAddr,
     buffer: BytesMut,
     scanner: Scanner,
-    tags: u32,
+    last_tag_number: u32,
 }
 
 /// The responses received up to a tagged reply.
@@ -61,7 +61,7 @@ impl Response {
     }
 
     /// Returns the text after a word, such as `* SEARCH`.
-    pub(crate) fn after(&self, word: &str) -> Option<&str> {
+    pub(crate) fn text_after(&self, word: &str) -> Option<&str> {
         self.lines
             .iter()
             .find_map(|line| line.strip_prefix("* ")?.strip_prefix(word))
@@ -70,24 +70,24 @@ impl Response {
 
 impl Client {
     /// Connects and reads the greeting.
-    pub(crate) async fn connect(address: SocketAddr, how: &ConnectMode) -> anyhow::Result<Self> {
-        Self::connect_from(None, address, how).await
+    pub(crate) async fn connect(address: SocketAddr, connect_mode: &ConnectMode) -> anyhow::Result<Self> {
+        Self::connect_from(None, address, connect_mode).await
     }
 
     /// Connects from the given local address and reads the greeting.
     pub(crate) async fn connect_from(
         from: Option<SocketAddr>,
         address: SocketAddr,
-        how: &ConnectMode,
+        connect_mode: &ConnectMode,
     ) -> anyhow::Result<Self> {
-        let connected = timeout(ANSWER_WITHIN, Stream::connect(from, address, how)).await;
+        let connected = timeout(REPLY_TIMEOUT, Stream::connect(from, address, connect_mode)).await;
         let connected = connected.with_context(|| format!("timed out connecting to {address}"))?;
         let mut client = Self {
             stream: connected.with_context(|| format!("connect to {address}"))?,
             address,
             buffer: BytesMut::new(),
             scanner: Scanner::default(),
-            tags: 0,
+            last_tag_number: 0,
         };
         client.wait_for("* OK").await?;
         Ok(client)
@@ -107,7 +107,9 @@ impl Client {
     /// Whether a capability is offered now.
     pub(crate) async fn offers(&mut self, capability: &str) -> anyhow::Result<bool> {
         let answer = self.run("CAPABILITY").await?;
-        let offered = answer.after("CAPABILITY ").context("CAPABILITY was not answered")?;
+        let offered = answer
+            .text_after("CAPABILITY ")
+            .context("CAPABILITY was not answered")?;
         Ok(offered.split(' ').any(|word| word == capability))
     }
 
@@ -121,16 +123,18 @@ impl Client {
 
     /// Returns the tag of the next command, for callers that write commands themselves.
     pub(crate) fn next_tag(&mut self) -> String {
-        self.tags += 1;
-        format!("a{}", self.tags)
+        self.last_tag_number += 1;
+        format!("a{}", self.last_tag_number)
     }
 
     pub(crate) async fn send(&mut self, octets: &[u8]) -> anyhow::Result<()> {
-        let sent = timeout(ANSWER_WITHIN, async {
+        let sent = timeout(REPLY_TIMEOUT, async {
             self.stream.write_all(octets).await?;
             self.stream.flush().await
         });
-        let sent = sent.await.with_context(|| format!("timed out writing to {}", self.address))?;
+        let sent = sent
+            .await
+            .with_context(|| format!("timed out writing to {}", self.address))?;
         sent.with_context(|| format!("write to {}", self.address))
     }
 
@@ -141,8 +145,8 @@ impl Client {
             while let Some((part, length)) = self.scanner.next(&self.buffer) {
                 answer.octets += length as u64;
                 let line = match part {
-                    Part::Whole => Some(&self.buffer[..length]),
-                    Part::Inside => None,
+                    Part::SingleLine => Some(&self.buffer[..length]),
+                    Part::Partial => None,
                     Part::Fetch => {
                         answer.fetched += 1;
                         None
@@ -168,7 +172,7 @@ impl Client {
         } else {
             CLIENT_READ_BYTES
         });
-        let read = timeout(ANSWER_WITHIN, self.stream.read_buf(&mut self.buffer)).await;
+        let read = timeout(REPLY_TIMEOUT, self.stream.read_buf(&mut self.buffer)).await;
         let read = read.with_context(|| format!("timed out reading from {}", self.address))?;
         let read = read.with_context(|| format!("read from {}", self.address))?;
         ensure!(read > 0, "{} ended the connection", self.address);
@@ -203,7 +207,7 @@ pub(crate) async fn count_inboxes(server: &Server) -> anyhow::Result<u64> {
         let mut client = Client::connect(server.imap[0], &ConnectMode::Plain).await?;
         client.log_in(account).await?;
         let answer = client.run("STATUS INBOX (MESSAGES)").await?;
-        let status = answer.after("STATUS ").context("STATUS had no answer")?;
+        let status = answer.text_after("STATUS ").context("STATUS had no answer")?;
         let count = status
             .split_once("(MESSAGES ")
             .and_then(|(_, rest)| rest.strip_suffix(')'));

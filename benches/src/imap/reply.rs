@@ -6,18 +6,18 @@ use memchr::memchr;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Part {
     /// A reply of one line.
-    Whole,
+    SingleLine,
     /// The last piece of an untagged FETCH.
     Fetch,
     /// A piece of an unfinished reply.
-    Inside,
+    Partial,
 }
 
 /// Splits the input into parts.
 #[derive(Default)]
 pub(super) struct Scanner {
     /// Octets of a literal that are still to come.
-    literal: usize,
+    literal_remaining: usize,
     /// `Some` if a reply began in earlier input. The value is whether it is a FETCH.
     partial_reply: Option<bool>,
 }
@@ -25,23 +25,23 @@ pub(super) struct Scanner {
 impl Scanner {
     /// Returns the next part and its length, or `None` if more input is needed. `bytes` must start where the last part ended.
     pub(super) fn next(&mut self, bytes: &[u8]) -> Option<(Part, usize)> {
-        if self.literal > 0 {
-            let length = self.literal.min(bytes.len());
-            self.literal -= length;
-            return (length > 0).then_some((Part::Inside, length));
+        if self.literal_remaining > 0 {
+            let length = self.literal_remaining.min(bytes.len());
+            self.literal_remaining -= length;
+            return (length > 0).then_some((Part::Partial, length));
         }
         let length = memchr(b'\n', bytes)? + 1;
         let line = &bytes[..length];
         let is_fetch = self.partial_reply.unwrap_or_else(|| is_fetch(line));
         if let Some(literal) = literal_bytes(line) {
-            self.literal = literal;
+            self.literal_remaining = literal;
             self.partial_reply = Some(is_fetch);
-            return Some((Part::Inside, length));
+            return Some((Part::Partial, length));
         }
         let part = match (is_fetch, self.partial_reply.take()) {
             (true, _) => Part::Fetch,
-            (false, None) => Part::Whole,
-            (false, Some(_)) => Part::Inside,
+            (false, None) => Part::SingleLine,
+            (false, Some(_)) => Part::Partial,
         };
         Some((part, length))
     }
@@ -90,7 +90,7 @@ mod tests {
         for step in 1..text.len() {
             let parts = parts(text, step);
             let of = |wanted| parts.iter().filter(|part| **part == wanted).count();
-            assert_eq!((of(Part::Fetch), of(Part::Whole)), (2, 1), "{parts:?} by {step}");
+            assert_eq!((of(Part::Fetch), of(Part::SingleLine)), (2, 1), "{parts:?} by {step}");
         }
     }
 
@@ -100,12 +100,12 @@ mod tests {
         assert_eq!(
             parts(text, text.len()),
             [
-                Part::Whole,
-                Part::Whole,
-                Part::Inside,
-                Part::Inside,
-                Part::Inside,
-                Part::Whole
+                Part::SingleLine,
+                Part::SingleLine,
+                Part::Partial,
+                Part::Partial,
+                Part::Partial,
+                Part::SingleLine
             ]
         );
     }

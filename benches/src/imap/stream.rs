@@ -48,7 +48,7 @@ impl Stream {
     pub(super) async fn connect(
         from: Option<SocketAddr>,
         address: SocketAddr,
-        how: &ConnectMode,
+        connect_mode: &ConnectMode,
     ) -> anyhow::Result<Self> {
         let socket = TcpSocket::new_v4()?;
         if let Some(from) = from {
@@ -56,7 +56,7 @@ impl Stream {
         }
         let stream = socket.connect(address).await?;
         stream.set_nodelay(true)?;
-        Ok(match how {
+        Ok(match connect_mode {
             ConnectMode::Plain => Self::Plain(stream),
             ConnectMode::Tls(Tls(connector)) => {
                 let stream = connector.connect(ServerName::try_from("localhost")?, stream).await;

@@ -5,7 +5,7 @@ use std::fs;
 
 use anyhow::{Context, ensure};
 
-use crate::limits::DEARER_MAX;
+use crate::limits::INSTRUCTION_RATIO_MAX;
 use crate::report::format_number;
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/micro-baseline.txt");
@@ -57,16 +57,21 @@ impl Baseline {
 
     /// # Errors
     /// When the count of a path in `current` exceeds [`INSTRUCTION_RATIO_MAX`] times its baseline.
-    pub(super) fn ensure_no_regression(&self, now: &Self) -> anyhow::Result<()> {
-        let dearer = now.iter().filter_map(|(name, count)| {
-            let times = count_ratio(self.get(name)?, count)?;
-            (times > DEARER_MAX).then(|| format!("{name} takes {} times its baseline instruction count", format_number(times)))
+    pub(super) fn ensure_no_regression(&self, current: &Self) -> anyhow::Result<()> {
+        let regressions = current.iter().filter_map(|(name, count)| {
+            let factor = count_ratio(self.get(name)?, count)?;
+            (factor > INSTRUCTION_RATIO_MAX).then(|| {
+                format!(
+                    "{name} takes {} times its baseline instruction count",
+                    format_number(factor)
+                )
+            })
         });
-        let dearer: Vec<String> = dearer.collect();
+        let regressions: Vec<String> = regressions.collect();
         ensure!(
-            dearer.is_empty(),
+            regressions.is_empty(),
             "{}: make it cheaper, or write a new baseline with --update and say why",
-            dearer.join(", ")
+            regressions.join(", ")
         );
         Ok(())
     }
@@ -89,7 +94,10 @@ mod tests {
         let now = |a, b| Baseline::parse(&format!("a {a}\nb {b}\nnew 7\n")).unwrap();
         before.ensure_no_regression(&now(1_090, 10)).unwrap();
         let error = before.ensure_no_regression(&now(1_000, 1_110)).unwrap_err().to_string();
-        assert!(error.starts_with("b takes 1.11 times what it took"), "{error}");
+        assert!(
+            error.starts_with("b takes 1.11 times its baseline instruction count"),
+            "{error}"
+        );
         assert_eq!(before.with(&now(1, 2)), now(1, 2));
         assert!(Baseline::parse("a many\n").is_err());
     }

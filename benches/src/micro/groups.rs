@@ -15,7 +15,7 @@ use replication::{
 };
 use shelf::{MemDisk, Shelf};
 
-use crate::limits::{GROUPS, HEAD_BYTES, START_WITHIN};
+use crate::limits::{GROUPS, HEAD_BYTES, START_TIMEOUT};
 
 type Node = Replicator<SimTypes>;
 
@@ -23,7 +23,7 @@ type Node = Replicator<SimTypes>;
 struct OneRow;
 
 impl StateMachine for OneRow {
-    fn grows(&self, _: &[u8]) -> bool {
+    fn increases_disk_usage(&self, _: &[u8]) -> bool {
         false
     }
 
@@ -50,9 +50,9 @@ impl Clock for VirtualClock {
 }
 
 /// The transport from one node to all nodes.
-struct Wire(NodeId, Arc<OnceLock<Vec<Node>>>);
+struct DirectTransport(NodeId, Arc<OnceLock<Vec<Node>>>);
 
-impl Transport for Wire {
+impl Transport for DirectTransport {
     fn call(&self, to: NodeId, _: Class, frame: Bytes, _: Duration) -> BoxFuture<'_, Result<Bytes, TransportError>> {
         Box::pin(async move {
             let nodes = self.1.get().ok_or(TransportError::Unreachable(to))?;
@@ -76,7 +76,7 @@ fn replica(group: GroupId, node: u8) -> ReplicaId {
     ReplicaId(3 * u64::from(group.0) + u64::from(node))
 }
 
-async fn start_node(number: u8, all: Arc<OnceLock<Vec<Node>>>) -> anyhow::Result<Node> {
+async fn start_node(number: u8, all_nodes: Arc<OnceLock<Vec<Node>>>) -> anyhow::Result<Node> {
     let plan = |group| GroupPlan {
         group,
         voters: (0..3).map(|node| (replica(group, node), place(node))).collect(),
@@ -94,7 +94,7 @@ async fn start_node(number: u8, all: Arc<OnceLock<Vec<Node>>>) -> anyhow::Result
         clock: Arc::new(VirtualClock),
         max_level: Level::MAX_SUPPORTED,
     });
-    node.connect(Arc::new(Wire(place(number).node, all)));
+    node.connect(Arc::new(DirectTransport(place(number).node, all_nodes)));
     let shelf = Shelf::simulated(MemDisk::new("micro").open())?;
     for group in groups() {
         let store = shelf.create_replica(replica(group, number), group)?;
@@ -110,17 +110,17 @@ async fn start_node(number: u8, all: Arc<OnceLock<Vec<Node>>>) -> anyhow::Result
 }
 
 /// Repeats `operation` at one node of a settled cluster.
-fn repeat(times: usize, work: impl AsyncFn(&Node) -> anyhow::Result<()>) -> anyhow::Result<()> {
+fn repeat(times: usize, operation: impl AsyncFn(&Node) -> anyhow::Result<()>) -> anyhow::Result<()> {
     simulation::run(1, async {
-        let all = Arc::new(OnceLock::new());
-        let nodes = try_join_all((0..3).map(|number| start_node(number, all.clone()))).await?;
-        let nodes = all.get_or_init(|| nodes);
+        let all_nodes = Arc::new(OnceLock::new());
+        let nodes = try_join_all((0..3).map(|number| start_node(number, all_nodes.clone()))).await?;
+        let nodes = all_nodes.get_or_init(|| nodes);
         try_join_all(nodes.iter().map(Node::bootstrap))
             .await
             .map_err(anyhow::Error::msg)?;
         while let Some(group) = groups().find(|group| nodes[0].level(*group) < Level::MAX_SUPPORTED) {
             ensure!(
-                simulation::elapsed() < 10 * START_WITHIN,
+                simulation::elapsed() < 10 * START_TIMEOUT,
                 "group {group} does not reach the highest level"
             );
             for node in nodes {
@@ -131,7 +131,7 @@ fn repeat(times: usize, work: impl AsyncFn(&Node) -> anyhow::Result<()>) -> anyh
         }
         simulation::sleep(Duration::from_secs(20)).await;
         for _ in 0..times {
-            work(&nodes[0]).await?;
+            operation(&nodes[0]).await?;
         }
         Ok(())
     })
@@ -145,7 +145,7 @@ pub(super) fn write(times: usize) -> anyhow::Result<()> {
         level: Level::FIRST,
     };
     repeat(times, async |node| {
-        let writes = groups().map(|group| node.propose(group, command(), START_WITHIN));
+        let writes = groups().map(|group| node.propose(group, command(), START_TIMEOUT));
         try_join_all(writes).await.map(drop).context("write")
     })
 }
@@ -153,7 +153,7 @@ pub(super) fn write(times: usize) -> anyhow::Result<()> {
 /// One confirmed read of each group, all at once.
 pub(super) fn read(times: usize) -> anyhow::Result<()> {
     repeat(times, async |node| {
-        let reads = groups().map(|group| node.read_index(group, START_WITHIN));
+        let reads = groups().map(|group| node.read_index(group, START_TIMEOUT));
         try_join_all(reads).await.map(drop).context("read")
     })
 }

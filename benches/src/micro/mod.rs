@@ -30,8 +30,8 @@ pub(crate) struct Options {
 }
 
 pub(crate) fn run(options: &Options) -> anyhow::Result<()> {
-    let wanted = |path: &&Path| options.path.as_ref().is_none_or(|only| only == path.name);
-    let paths: Vec<&Path> = PATHS.iter().filter(wanted).collect();
+    let is_selected = |path: &&Path| options.path.as_ref().is_none_or(|only| only == path.name);
+    let paths: Vec<&Path> = PATHS.iter().filter(is_selected).collect();
     let names: Vec<&str> = PATHS.iter().map(|path| path.name).collect();
     ensure!(
         !paths.is_empty(),
@@ -43,38 +43,37 @@ pub(crate) fn run(options: &Options) -> anyhow::Result<()> {
     }
     let mut counts = Baseline::default();
     for path in paths {
-        let once = instructions(path.name, path.times)?;
-        let twice = instructions(path.name, 2 * path.times)?;
-        let each = twice.saturating_sub(once) / path.times as u64;
-        eprintln!("{}: {each}", path.name);
-        counts.set(path.name, each);
+        let once = instructions(path.name, path.iterations)?;
+        let twice = instructions(path.name, 2 * path.iterations)?;
+        let per_run = twice.saturating_sub(once) / path.iterations as u64;
+        eprintln!("{}: {per_run}", path.name);
+        counts.set(path.name, per_run);
     }
-    let before = Baseline::read()?;
-    print(&before, &counts);
+    let baseline_counts = Baseline::read()?;
+    print(&baseline_counts, &counts);
     if options.update {
-        return before.with(&counts).write();
+        return baseline_counts.with(&counts).write();
     }
-    before.ensure_no_regression(&counts)
+    baseline_counts.ensure_no_regression(&counts)
 }
 
 /// Counts the instructions of one process that runs a path `times` times.
 fn instructions(path: &str, times: usize) -> anyhow::Result<u64> {
-    let own = std::env::current_exe().context("find this program")?;
+    let current_exe = std::env::current_exe().context("find this program")?;
     let output = Command::new("valgrind")
         .args(["--tool=cachegrind", "--cache-sim=no", "--cachegrind-out-file=/dev/null"])
-        .arg(own)
+        .arg(current_exe)
         .args(["micro", "--path", path, "--times", &times.to_string()])
         .stdin(Stdio::null())
         .output()
         .context("run valgrind: install it first")?;
-    let said = String::from_utf8_lossy(&output.stderr);
+    let stderr = String::from_utf8_lossy(&output.stderr);
     ensure!(
         output.status.success(),
-        "valgrind ended with {}:\n{said}",
+        "valgrind ended with {}:\n{stderr}",
         output.status
     );
-    parse_instruction_count(&said)
-        .with_context(|| format!("valgrind reported no instruction count:\n{said}"))
+    parse_instruction_count(&stderr).with_context(|| format!("valgrind reported no instruction count:\n{stderr}"))
 }
 
 /// Parses a line such as `==1== I refs: 1,234`.
@@ -88,14 +87,17 @@ fn parse_instruction_count(output: &str) -> Option<u64> {
 fn print(before: &Baseline, counts: &Baseline) {
     let header = ["path", "what", "instructions", "baseline", "×"].map(str::to_owned);
     let row = |(name, count): (&str, u64)| {
-        let what = PATHS.iter().find(|path| path.name == name).map_or("", |path| path.what);
-        let known = before.get(name);
-        let times = known.and_then(|known| baseline::count_ratio(known, count));
+        let description = PATHS
+            .iter()
+            .find(|path| path.name == name)
+            .map_or("", |path| path.description);
+        let baseline_count = before.get(name);
+        let times = baseline_count.and_then(|baseline_count| baseline::count_ratio(baseline_count, count));
         vec![
             name.to_owned(),
-            what.to_owned(),
+            description.to_owned(),
             count.to_string(),
-            known.map_or_else(|| "–".to_owned(), |known| known.to_string()),
+            baseline_count.map_or_else(|| "–".to_owned(), |baseline_count| baseline_count.to_string()),
             times.map_or_else(|| "–".to_owned(), |times| format!("{times:.2}")),
         ]
     };
@@ -108,8 +110,8 @@ mod tests {
 
     #[test]
     fn parses_instruction_count_from_valgrind_output() {
-        let said = "==7== Cachegrind\n==7== \n==7== I   refs:      12,345,678\n";
-        assert_eq!(parse_instruction_count(said), Some(12_345_678));
+        let output = "==7== Cachegrind\n==7== \n==7== I   refs:      12,345,678\n";
+        assert_eq!(parse_instruction_count(output), Some(12_345_678));
         assert_eq!(parse_instruction_count("==7== I refs:  9\n"), Some(9));
         assert_eq!(parse_instruction_count("valgrind: no such file\n"), None);
     }

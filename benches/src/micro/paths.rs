@@ -21,102 +21,102 @@ use crate::message::MessageGenerator;
 /// One hot path.
 pub(super) struct Path {
     pub(super) name: &'static str,
-    pub(super) what: &'static str,
+    pub(super) description: &'static str,
     /// Runs to count: enough to make the startup cost negligible.
-    pub(super) times: usize,
+    pub(super) iterations: usize,
     pub(super) run: fn(usize) -> anyhow::Result<()>,
 }
 
 pub(super) const PATHS: &[Path] = &[
     Path {
         name: "imap-parse-fetch",
-        what: "a UID FETCH command with six items becomes an event",
-        times: 1_000,
+        description: "a UID FETCH command with six items becomes an event",
+        iterations: 1_000,
         run: imap_parse_fetch,
     },
     Path {
         name: "imap-write-fetch",
-        what: "a FETCH reply with flags, UID, size and envelope",
-        times: 1_000,
+        description: "a FETCH reply with flags, UID, size and envelope",
+        iterations: 1_000,
         run: imap_write_fetch,
     },
     Path {
         name: "imap-envelope",
-        what: "a stored structure becomes an ENVELOPE",
-        times: 1_000,
+        description: "a stored structure becomes an ENVELOPE",
+        iterations: 1_000,
         run: imap_envelope,
     },
     Path {
         name: "mime-structure",
-        what: "a message of 4 kB in three parts becomes its stored structure",
-        times: 200,
+        description: "a message of 4 kB in three parts becomes its stored structure",
+        iterations: 200,
         run: mime_structure,
     },
     Path {
         name: "lmtp-message",
-        what: "the LMTP machine, from LHLO to the reply to 4 kB",
-        times: 200,
+        description: "the LMTP machine, from LHLO to the reply to 4 kB",
+        iterations: 200,
         run: lmtp_message,
     },
     Path {
         name: "piece-encode",
-        what: "a body of 4 kB is hashed and compressed",
-        times: 200,
+        description: "a body of 4 kB is hashed and compressed",
+        iterations: 200,
         run: piece_encode,
     },
     Path {
         name: "piece-decode",
-        what: "it is decompressed and checked",
-        times: 200,
+        description: "it is decompressed and checked",
+        iterations: 200,
         run: piece_decode,
     },
     Path {
         name: "shelf-append",
-        what: "an entry of 512 + 4,096 bytes, of 64 that share a sync, on a shelf in memory",
-        times: 1_024,
+        description: "an entry of 512 + 4,096 bytes, of 64 that share a sync, on a shelf in memory",
+        iterations: 1_024,
         run: shelf_append,
     },
     Path {
         name: "store-deliver",
-        what: "a delivery of 4 kB, from its octets to the applied command, on a shelf in memory",
-        times: 200,
+        description: "a delivery of 4 kB, from its octets to the applied command, on a shelf in memory",
+        iterations: 200,
         run: store::deliver,
     },
     Path {
         name: "store-select",
-        what: "a mailbox of 200 messages is opened",
-        times: 50,
+        description: "a mailbox of 200 messages is opened",
+        iterations: 50,
         run: store::open,
     },
     Path {
         name: "store-structures",
-        what: "envelopes and structures of 200 messages are read from the store",
-        times: 50,
+        description: "envelopes and structures of 200 messages are read from the store",
+        iterations: 50,
         run: store::read_structures,
     },
     Path {
         name: "store-fields",
-        what: "kept header fields of 200 messages are found, and checked against their rows",
-        times: 50,
+        description: "kept header fields of 200 messages are found, and checked against their rows",
+        iterations: 50,
         run: store::read_cached_fields,
     },
     Path {
         name: "groups-write",
-        what: "16 groups on three nodes in memory take a command each",
-        times: 30,
+        description: "16 groups on three nodes in memory take a command each",
+        iterations: 30,
         run: groups::write,
     },
     Path {
         name: "groups-read",
-        what: "they confirm a read each",
+        description: "they confirm a read each",
         // Reads take no virtual time, and the runtime allows 100,000 polls at one instant.
-        times: 50,
+        iterations: 50,
         run: groups::read,
     },
     Path {
         name: "groups-idle",
-        what: "they are left alone for a second",
-        times: 60,
+        description: "they are left alone for a second",
+        iterations: 60,
         run: groups::idle,
     },
 ];
@@ -218,17 +218,20 @@ fn lmtp_message(times: usize) -> anyhow::Result<()> {
     MessageGenerator::new(MESSAGE_BYTES[0]).write(1, &mut message);
     message.extend_from_slice(b".\r\n");
     let commands = b"LHLO x.test\r\nMAIL FROM:<ann@sender.test> SIZE=4096\r\nRCPT TO:<user1@demo.test>\r\nDATA\r\n";
-    let (now, taken) = (Instant::now(), replies::delivered("1"));
+    let (now, delivered_reply) = (Instant::now(), replies::delivered("1"));
     for _ in 0..times {
         let mut machine = Server::new(config.clone(), now);
         let mut octets = 0;
         for input in [&commands[..], &message] {
-            ensure!(machine.receive(input, now) == input.len(), "the state machine accepts no more input");
+            ensure!(
+                machine.receive(input, now) == input.len(),
+                "the state machine accepts no more input"
+            );
             while let Some(event) = machine.next_event() {
                 match event {
                     Event::Mail(_) | Event::Rcpt(..) | Event::DataStart => machine.accept()?,
                     Event::Chunk(chunk) => octets += black_box(chunk).len(),
-                    Event::DataEnd(_) => drop(machine.conclude(&taken)?),
+                    Event::DataEnd(_) => drop(machine.conclude(&delivered_reply)?),
                     _ => {}
                 }
             }

@@ -58,11 +58,14 @@ pub(super) fn read_structures(times: usize) -> anyhow::Result<()> {
         let view = account.select(inbox()?, SelectMode::ReadOnly).await?;
         let uids: Vec<Uid> = view.entries().iter().map(|entry| entry.uid).collect();
         for _ in 0..times {
-            let mut left = &uids[..];
-            while !left.is_empty() {
-                let (summaries, _) = account.summaries(view.mailbox(), left, true).await?;
-                ensure!(!summaries.is_empty(), "the store returned no summaries for the remaining UIDs");
-                left = &left[black_box(summaries).len()..];
+            let mut remaining = &uids[..];
+            while !remaining.is_empty() {
+                let (summaries, _) = account.summaries(view.mailbox(), remaining, true).await?;
+                ensure!(
+                    !summaries.is_empty(),
+                    "the store returned no summaries for the remaining UIDs"
+                );
+                remaining = &remaining[black_box(summaries).len()..];
             }
         }
         Ok(())
@@ -93,8 +96,11 @@ pub(super) fn read_cached_fields(times: usize) -> anyhow::Result<()> {
         }
         for _ in 0..times {
             let rows = rows().await?;
-            let kept = list.get_leading(rows.iter().map(|row| row.uid));
-            let checked = kept.iter().zip(&rows).filter_map(|(fields, row)| fields.checked(row));
+            let cached = list.get_leading(rows.iter().map(|row| row.uid));
+            let checked = cached
+                .iter()
+                .zip(&rows)
+                .filter_map(|(fields, row)| fields.verified_bytes(row));
             ensure!(checked.count() == MICRO_MESSAGES, "fields are missing");
         }
         Ok(())
@@ -107,9 +113,9 @@ fn inbox() -> anyhow::Result<MailboxName> {
 
 async fn deliver_to_one(store: &Mailstore, messages: usize) -> anyhow::Result<()> {
     store.account(ACCOUNT, GROUP).ensure(None).await?;
-    let (stock, mut message) = (MessageGenerator::new(MESSAGE_BYTES[0]), Vec::new());
+    let (generator, mut message) = (MessageGenerator::new(MESSAGE_BYTES[0]), Vec::new());
     for number in 0..messages as u64 {
-        stock.write(number, &mut message);
+        generator.write(number, &mut message);
         let mut writer = store.body_writer([GROUP]);
         writer.push(&message).await?;
         let body = writer.finish().await?;

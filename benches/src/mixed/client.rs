@@ -13,7 +13,7 @@ use crate::limits::{MIXED_MESSAGES, MIXED_STEPS};
 use crate::message::MessageGenerator;
 
 /// The names of the client's operations.
-pub(super) const KINDS: [&str; 13] = [
+pub(super) const OPERATION_NAMES: [&str; 13] = [
     "LOGIN",
     "SELECT",
     "FETCH all FLAGS",
@@ -56,12 +56,12 @@ enum Step {
 /// Command latencies in seconds, indexed like [`OPERATION_NAMES`].
 #[derive(Clone, Default)]
 pub(super) struct Latencies {
-    pub(super) waits: [Vec<f64>; KINDS.len()],
+    pub(super) by_operation: [Vec<f64>; OPERATION_NAMES.len()],
 }
 
 impl Latencies {
     pub(super) fn merge(&mut self, other: Self) {
-        for (waits, more) in self.waits.iter_mut().zip(other.waits) {
+        for (waits, more) in self.by_operation.iter_mut().zip(other.by_operation) {
             waits.extend(more);
         }
     }
@@ -71,41 +71,41 @@ pub(super) struct MixedClient {
     address: SocketAddr,
     account: usize,
     rng: SmallRng,
-    stock: Arc<MessageGenerator>,
-    did: Latencies,
+    generator: Arc<MessageGenerator>,
+    latencies: Latencies,
     /// Messages in INBOX, which nobody else changes.
     exists: u64,
 }
 
 impl MixedClient {
-    pub(super) fn new(address: SocketAddr, client: usize, round: usize, stock: Arc<MessageGenerator>) -> Self {
+    pub(super) fn new(address: SocketAddr, client: usize, round: usize, generator: Arc<MessageGenerator>) -> Self {
         Self {
             address,
             account: client + 1,
             rng: SmallRng::seed_from_u64((round * 1_000 + client) as u64),
-            stock,
-            did: Latencies::default(),
+            generator,
+            latencies: Latencies::default(),
             exists: 0,
         }
     }
 
-    pub(super) async fn run(mut self, until: Instant) -> anyhow::Result<Latencies> {
-        while Instant::now() < until {
-            self.session(until)
+    pub(super) async fn run(mut self, deadline: Instant) -> anyhow::Result<Latencies> {
+        while Instant::now() < deadline {
+            self.session(deadline)
                 .await
                 .with_context(|| format!("as user{}", self.account))?;
         }
-        Ok(self.did)
+        Ok(self.latencies)
     }
 
-    async fn session(&mut self, until: Instant) -> anyhow::Result<()> {
+    async fn session(&mut self, deadline: Instant) -> anyhow::Result<()> {
         let mut client = Client::connect(self.address, &ConnectMode::Plain).await?;
         let login = format!("LOGIN user{}@demo.test demo", self.account);
         self.command(&mut client, 0, &login).await?;
         self.command(&mut client, 1, "SELECT INBOX").await?;
         self.command(&mut client, 2, "FETCH 1:* (UID FLAGS)").await?;
         for _ in 0..MIXED_STEPS {
-            if Instant::now() >= until {
+            if Instant::now() >= deadline {
                 break;
             }
             let step = self.choose();
@@ -115,12 +115,12 @@ impl MixedClient {
     }
 
     fn choose(&mut self) -> Step {
-        let mut left = self.rng.random_range(0..STEPS.iter().map(|(_, weight)| weight).sum());
+        let mut remaining_weight = self.rng.random_range(0..STEPS.iter().map(|(_, weight)| weight).sum());
         for (step, weight) in STEPS {
-            if left < weight {
+            if remaining_weight < weight {
                 return step;
             }
-            left -= weight;
+            remaining_weight -= weight;
         }
         Step::Noop
     }
@@ -130,8 +130,8 @@ impl MixedClient {
         match step {
             Step::Headers => {
                 let first = message.min(self.exists.saturating_sub(9)).max(1);
-                let what = "(UID FLAGS RFC822.SIZE INTERNALDATE ENVELOPE)";
-                self.command(client, 3, &format!("FETCH {first}:{} {what}", first + 9))
+                let items = "(UID FLAGS RFC822.SIZE INTERNALDATE ENVELOPE)";
+                self.command(client, 3, &format!("FETCH {first}:{} {items}", first + 9))
                     .await?;
             }
             Step::Body => {
@@ -145,9 +145,9 @@ impl MixedClient {
             }
             Step::Append => {
                 let number = self.rng.random_range(0..1_000_000);
-                let begun = Instant::now();
-                client.append(&self.stock, number..number + 1, false).await?;
-                self.did.waits[6].push(begun.elapsed().as_secs_f64());
+                let started = Instant::now();
+                client.append(&self.generator, number..number + 1, false).await?;
+                self.latencies.by_operation[6].push(started.elapsed().as_secs_f64());
                 self.exists += 1;
             }
             Step::Search => {
@@ -161,13 +161,13 @@ impl MixedClient {
                 self.command(client, 9, "EXPUNGE").await?;
             }
             Step::Idle => {
-                let begun = Instant::now();
+                let started = Instant::now();
                 let tag = client.next_tag();
                 client.send(format!("{tag} IDLE\r\n").as_bytes()).await?;
                 client.wait_for("+").await?;
                 client.send(b"DONE\r\n").await?;
                 client.wait_for(&tag).await?;
-                self.did.waits[10].push(begun.elapsed().as_secs_f64());
+                self.latencies.by_operation[10].push(started.elapsed().as_secs_f64());
             }
             Step::Noop | Step::Expunge => {
                 self.command(client, 11, "NOOP").await?;
@@ -177,9 +177,9 @@ impl MixedClient {
     }
 
     async fn command(&mut self, client: &mut Client, kind: usize, command: &str) -> anyhow::Result<Response> {
-        let begun = Instant::now();
+        let started = Instant::now();
         let answer = client.run(command).await?;
-        self.did.waits[kind].push(begun.elapsed().as_secs_f64());
+        self.latencies.by_operation[kind].push(started.elapsed().as_secs_f64());
         if let Some(exists) = answer.number("EXISTS") {
             self.exists = exists;
         }

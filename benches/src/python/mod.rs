@@ -34,7 +34,7 @@ struct Task {
 }
 
 /// The account whose messages are read. No task adds to it.
-const READER: usize = 1;
+const READ_ONLY_ACCOUNT: usize = 1;
 
 const TASKS: [Task; 4] = [
     Task {
@@ -47,7 +47,7 @@ const TASKS: [Task; 4] = [
         label: "imaplib fetch",
         name: "fetch",
         address: |server| server.imap[0],
-        account: READER,
+        account: READ_ONLY_ACCOUNT,
     },
     Task {
         label: "smtplib sendmail",
@@ -59,64 +59,64 @@ const TASKS: [Task; 4] = [
         label: "poplib retr",
         name: "retrieve",
         address: |server| server.pop3[0],
-        account: READER,
+        account: READ_ONLY_ACCOUNT,
     },
 ];
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let bench = Bench::start(dir, &options.turns)?;
-    let mut findings = Results {
+    let mut results = Results {
         title: "Python's standard library, one client, 4 kB",
         headings: vec!["module"],
         cells: TASKS.iter().map(|task| Cell::new([task.label], "≥ 1")).collect(),
         unit: "msg",
-        shown: SpeedFormat::Rate,
+        speed_format: SpeedFormat::Rate,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
-    let stock = MessageGenerator::new(MESSAGE_BYTES[0]);
+    let generator = MessageGenerator::new(MESSAGE_BYTES[0]);
     for server in &bench.servers {
-        bench.runtime.block_on(fill_reader(server, &stock))?;
+        bench.runtime.block_on(fill_reader(server, &generator))?;
     }
     let mut message = Vec::new();
-    stock.write(0, &mut message);
+    generator.write(0, &mut message);
     let message = String::from_utf8(message).context("the message is not text")?;
     let mut acknowledged = vec![APPEND_BATCH; bench.servers.len()];
-    bench.all_turns(&mut findings, options.turns.each.turn_duration(), |which, wanted| {
-        let task = &TASKS[which.cell];
-        let turn = bench.turn(which, async |server| run_client(server, task, &message, wanted))?;
-        if task.account != READER {
-            acknowledged[which.server] += turn.operations;
+    bench.run_all_turns(&mut results, options.turns.each.turn_duration(), |turn_id, duration| {
+        let task = &TASKS[turn_id.cell];
+        let turn = bench.turn(turn_id, async |server| run_client(server, task, &message, duration))?;
+        if task.account != READ_ONLY_ACCOUNT {
+            acknowledged[turn_id.server] += turn.operations;
         }
         Ok(Some(turn))
     })?;
-    findings.print(&bench.servers)?;
+    results.print(&bench.servers)?;
     bench.ensure_inboxes_hold(&acknowledged)?;
     bench.stop()
 }
 
-async fn fill_reader(server: &Server, stock: &MessageGenerator) -> anyhow::Result<()> {
+async fn fill_reader(server: &Server, generator: &MessageGenerator) -> anyhow::Result<()> {
     let mut client = Client::connect(server.imap[0], &ConnectMode::Plain).await?;
-    client.log_in(READER).await?;
+    client.log_in(READ_ONLY_ACCOUNT).await?;
     for _ in 0..APPEND_BATCH {
-        client.append(stock, 0..1, false).await.context("append")?;
+        client.append(generator, 0..1, false).await.context("append")?;
     }
     client.log_out().await
 }
 
 /// Timing starts at the first message, so it excludes Python's startup and the login.
-fn run_client(server: &Server, task: &Task, message: &str, wanted: Duration) -> anyhow::Result<Load> {
+fn run_client(server: &Server, task: &Task, message: &str, duration: Duration) -> anyhow::Result<Load> {
     let mut command = Command::new("python3");
     command.args(["-c", include_str!("client.py"), task.name]);
     command.arg((task.address)(server).port().to_string());
     command.args([&format!("user{}@demo.test", task.account), "demo"]);
-    command.args([&wanted.as_secs_f64().to_string(), message]);
+    command.args([&duration.as_secs_f64().to_string(), message]);
     let output = run_checked(&mut command).with_context(|| format!("run {}", task.label))?;
-    let waits: Result<Vec<f64>, _> = String::from_utf8_lossy(&output).lines().map(str::parse).collect();
-    let waits = waits.context("read the client's times")?;
+    let latencies: Result<Vec<f64>, _> = String::from_utf8_lossy(&output).lines().map(str::parse).collect();
+    let latencies = latencies.context("read the client's times")?;
     Ok(Load {
-        elapsed: Duration::from_secs_f64(waits.iter().sum()),
-        operations: waits.len(),
-        latencies: waits,
+        elapsed: Duration::from_secs_f64(latencies.iter().sum()),
+        operations: latencies.len(),
+        latencies,
     })
 }

@@ -11,17 +11,19 @@ use super::world::{SENDER_ADDRESS, SENDER_NAME, World};
 use crate::resolver;
 
 /// Size of the socket's receive buffer. It is large because a dropped query would delay a server by seconds.
-const QUEUE_BYTES: usize = 16 << 20;
+const RECEIVE_BUFFER_BYTES: usize = 16 << 20;
 
 /// Starts serving on loopback port 53.
 pub(super) async fn serve(world: World) -> anyhow::Result<()> {
     let socket = UdpSocket::bind("127.0.0.1:53").await.context("bind port 53")?;
-    setsockopt(&socket, RcvBufForce, &QUEUE_BYTES)?;
-    tokio::spawn(resolver::serve(socket, move |name, kind| data(world, name, kind)));
+    setsockopt(&socket, RcvBufForce, &RECEIVE_BUFFER_BYTES)?;
+    tokio::spawn(resolver::serve(socket, move |name, kind| {
+        lookup_record(world, name, kind)
+    }));
     Ok(())
 }
 
-fn data(world: World, name: &str, kind: RecordType) -> Option<RData> {
+fn lookup_record(world: World, name: &str, kind: RecordType) -> Option<RData> {
     let domain = |prefix| name.strip_prefix(prefix)?.strip_suffix(".test.")?.parse::<u16>().ok();
     Some(match kind {
         RecordType::PTR => RData::PTR(PTR(Name::from_ascii(format!("{SENDER_NAME}.")).ok()?)),

@@ -20,7 +20,7 @@ use tokio::runtime::Runtime;
 
 use self::receiver::Receiver;
 use self::world::{DOMAINS_MAX, SENDER_ADDRESS, SENDER_NAME, World};
-use crate::limits::{CONNECTIONS, MESSAGE_BYTES, QUEUE_LOOK_EVERY, QUEUE_MESSAGES_MAX, QUEUE_WITHIN};
+use crate::limits::{CONNECTIONS, MESSAGE_BYTES, QUEUE_DRAIN_TIMEOUT, QUEUE_MESSAGES_MAX, QUEUE_SAMPLE_INTERVAL};
 use crate::lmtp::{self, Recipients, Workload};
 use crate::message::MessageGenerator;
 use crate::report::{format_number, table};
@@ -56,9 +56,9 @@ enum Kind {
 struct Measurement {
     name: String,
     /// The disk's synced appends per second, measured just before.
-    disk: f64,
-    accepted_in: Duration,
-    sent_in: Duration,
+    disk_syncs_per_second: f64,
+    accept_duration: Duration,
+    send_duration: Duration,
     /// Seconds from the start of each submission to the receiver's `250`, in ascending order.
     delays: Vec<f64>,
     cpu: Duration,
@@ -71,27 +71,27 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     };
     let runtime = turns::runtime()?;
     runtime.block_on(dns::serve(world))?;
-    let mut found = Vec::new();
+    let mut measurements = Vec::new();
     for kind in &options.servers {
-        let place = turns::server_temp_dir(dir)?;
-        let server = start(*kind, place.path(), &runtime)?;
-        found.push(runtime.block_on(measure(&server, place.path(), world, options))?);
+        let temp_dir = turns::server_temp_dir(dir)?;
+        let server = start(*kind, temp_dir.path(), &runtime)?;
+        measurements.push(runtime.block_on(measure(&server, temp_dir.path(), world, options))?);
         server.stop()?;
     }
-    let (messages, domains, alive) = (options.messages, options.domains, found[0].delays.len());
+    let (messages, domains, alive) = (options.messages, options.domains, measurements[0].delays.len());
     println!("### Mail to other sites\n\n{messages} messages to {domains} domains; {alive} are for living ones.\n");
-    let rows = found.iter().map(|one| row(one, &found[0]));
+    let rows = measurements.iter().map(|one| row(one, &measurements[0]));
     println!("{}\n", table(HEADER.map(str::to_owned).to_vec(), rows));
     Ok(())
 }
 
 /// Starts a server on a blocking thread, because the mock name server on `runtime` has to answer during the start.
-fn start(kind: Kind, place: &Path, runtime: &Runtime) -> anyhow::Result<Server> {
-    let place = place.to_owned();
+fn start(kind: Kind, temp_dir: &Path, runtime: &Runtime) -> anyhow::Result<Server> {
+    let temp_dir = temp_dir.to_owned();
     runtime.block_on(runtime.spawn_blocking(move || match kind {
-        Kind::Postfix => Server::postfix(&place.join("postfix"), SENDER_NAME),
+        Kind::Postfix => Server::postfix(&temp_dir.join("postfix"), SENDER_NAME),
         Kind::OneNode => {
-            let mut server = turns::Kind::OneNode.start(&place, 23_000)?;
+            let mut server = turns::Kind::OneNode.start(&temp_dir, 23_000)?;
             server.add_to_cluster_file(&format!(
                 "[node.sender]\naddresses = ['{SENDER_ADDRESS}']\nhelo = '{SENDER_NAME}'\n[outbound]\nrelay_from = ['127.0.0.1']\n\
                  recipients_per_hour = {QUEUE_MESSAGES_MAX}\nrecipients_per_day = {QUEUE_MESSAGES_MAX}\n"
@@ -101,45 +101,48 @@ fn start(kind: Kind, place: &Path, runtime: &Runtime) -> anyhow::Result<Server> 
     }))?
 }
 
-async fn measure(server: &Server, place: &Path, world: World, options: &Options) -> anyhow::Result<Measurement> {
-    let alive = (0..options.messages).filter(|number| world.is_alive(number % options.domains));
-    let (alive, receiver) = (alive.count(), Receiver::start().await?);
-    let (disk, cpu_before) = (disk::synced_appends_per_second(place)?, server.cpu()?);
+async fn measure(server: &Server, temp_dir: &Path, world: World, options: &Options) -> anyhow::Result<Measurement> {
+    let deliverable_count = (0..options.messages).filter(|number| world.is_alive(number % options.domains));
+    let (deliverable_count, receiver) = (deliverable_count.count(), Receiver::start().await?);
+    let (disk, cpu_before) = (disk::synced_appends_per_second(temp_dir)?, server.cpu()?);
     let started = Instant::now();
-    let work = Workload {
+    let workload = Workload {
         connections: CONNECTIONS[2],
-        recipients: Recipients::Remote(options.domains, receiver.began()),
-        stock: Arc::new(MessageGenerator::new(MESSAGE_BYTES[0])),
-        duration: QUEUE_WITHIN,
+        recipients: Recipients::Remote(options.domains, receiver.start_time()),
+        generator: Arc::new(MessageGenerator::new(MESSAGE_BYTES[0])),
+        duration: QUEUE_DRAIN_TIMEOUT,
         messages_max: options.messages,
     };
-    let watch = async {
-        let mut most = 0;
+    let sample_memory = async {
+        let mut peak_pss = 0;
         loop {
             let roots = server.roots().to_vec();
-            most = most.max(
+            peak_pss = peak_pss.max(
                 tokio::task::spawn_blocking(move || memory::of_trees(&roots))
                     .await??
                     .pss,
             );
             let arrived = receiver.count();
-            if arrived >= alive {
-                return Ok(most);
+            if arrived >= deliverable_count {
+                return Ok(peak_pss);
             }
             let name = &server.name;
-            ensure!(started.elapsed() < QUEUE_WITHIN, "{name} has sent {arrived} of {alive}");
-            tokio::time::sleep(QUEUE_LOOK_EVERY).await;
+            ensure!(
+                started.elapsed() < QUEUE_DRAIN_TIMEOUT,
+                "{name} has sent {arrived} of {deliverable_count}"
+            );
+            tokio::time::sleep(QUEUE_SAMPLE_INTERVAL).await;
         }
     };
     let numbers = Arc::default();
-    let (load, memory_bytes_max) = tokio::try_join!(lmtp::deliver(&server.smtp, &work, &numbers), watch)?;
+    let (load, memory_bytes_max) = tokio::try_join!(lmtp::deliver(&server.smtp, &workload, &numbers), sample_memory)?;
     let cpu = server.cpu()?.saturating_sub(cpu_before);
     let (last, delays) = receiver.finish().await?;
     Ok(Measurement {
         name: server.name.clone(),
-        disk,
-        accepted_in: load.elapsed,
-        sent_in: last - started,
+        disk_syncs_per_second: disk,
+        accept_duration: load.elapsed,
+        send_duration: last - started,
         delays,
         cpu,
         memory_bytes_max,
@@ -159,22 +162,22 @@ const HEADER: [&str; 10] = [
     "goal",
 ];
 
-fn row(found: &Measurement, first: &Measurement) -> Vec<String> {
-    let sent_in = found.sent_in.as_secs_f64();
-    let mut row = vec![found.name.clone()];
+fn row(measurement: &Measurement, first: &Measurement) -> Vec<String> {
+    let sent_in = measurement.send_duration.as_secs_f64();
+    let mut row = vec![measurement.name.clone()];
     let figures = [
-        found.accepted_in.as_secs_f64(),
+        measurement.accept_duration.as_secs_f64(),
         sent_in,
-        ratio(first.sent_in.as_secs_f64(), sent_in),
-        quantile(&found.delays, 0.5),
-        quantile(&found.delays, 0.99),
-        found.cpu.as_secs_f64(),
+        ratio(first.send_duration.as_secs_f64(), sent_in),
+        quantile(&measurement.delays, 0.5),
+        quantile(&measurement.delays, 0.99),
+        measurement.cpu.as_secs_f64(),
     ];
     row.extend(figures.map(format_number));
-    let goal = if found.name == first.name { "" } else { "≥ 1 ×" };
+    let goal = if measurement.name == first.name { "" } else { "≥ 1 ×" };
     row.extend([
-        (found.memory_bytes_max >> 20).to_string(),
-        format_number(found.disk),
+        (measurement.memory_bytes_max >> 20).to_string(),
+        format_number(measurement.disk_syncs_per_second),
         goal.to_owned(),
     ]);
     row

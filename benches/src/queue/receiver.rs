@@ -17,12 +17,12 @@ const BACKLOG: u32 = 4_096;
 /// An SMTP sink that records arrival times.
 pub(super) struct Receiver {
     arrivals: Arc<Mutex<Arrivals>>,
-    listening: JoinHandle<()>,
+    accept_task: JoinHandle<()>,
 }
 
 struct Arrivals {
-    began: Instant,
-    last: Instant,
+    start_time: Instant,
+    last_arrival: Instant,
     numbers: HashSet<u64>,
     /// In seconds, one for each arrival.
     delays: Vec<f64>,
@@ -36,8 +36,8 @@ impl Receiver {
         socket.bind(([0; 4], 25).into()).context("bind port 25")?;
         let (listener, began) = (socket.listen(BACKLOG)?, Instant::now());
         let arrivals = Arc::new(Mutex::new(Arrivals {
-            began,
-            last: began,
+            start_time: began,
+            last_arrival: began,
             numbers: HashSet::new(),
             delays: Vec::new(),
         }));
@@ -48,12 +48,15 @@ impl Receiver {
                 tokio::spawn(session(stream, shared.clone()));
             }
         });
-        Ok(Self { arrivals, listening })
+        Ok(Self {
+            arrivals,
+            accept_task: listening,
+        })
     }
 
     /// The instant to which message stamps must be relative.
-    pub(super) fn began(&self) -> Instant {
-        lock(&self.arrivals).began
+    pub(super) fn start_time(&self) -> Instant {
+        lock(&self.arrivals).start_time
     }
 
     /// Returns the number of messages received.
@@ -66,14 +69,14 @@ impl Receiver {
     /// # Errors
     /// When a message arrived twice.
     pub(super) async fn finish(self) -> anyhow::Result<(Instant, Vec<f64>)> {
-        self.listening.abort();
+        self.accept_task.abort();
         // The task ends as cancelled, which frees the port.
-        let _ = self.listening.await;
+        let _ = self.accept_task.await;
         let mut arrivals = lock(&self.arrivals);
-        let doubles = arrivals.delays.len() - arrivals.numbers.len();
-        ensure!(doubles == 0, "{doubles} messages arrived twice");
+        let duplicates = arrivals.delays.len() - arrivals.numbers.len();
+        ensure!(duplicates == 0, "{duplicates} messages arrived twice");
         arrivals.delays.sort_by(f64::total_cmp);
-        Ok((arrivals.last, std::mem::take(&mut arrivals.delays)))
+        Ok((arrivals.last_arrival, std::mem::take(&mut arrivals.delays)))
     }
 }
 
@@ -97,8 +100,11 @@ async fn session(stream: TcpStream, arrivals: Arc<Mutex<Arrivals>>) -> anyhow::R
             b".\r\n" if std::mem::take(&mut is_in_message) => {
                 let Stamp { number, sent_ms } = stamp.take().context("a message without a recipient")?;
                 let mut arrivals = lock(&arrivals);
-                let delay = arrivals.began.elapsed().saturating_sub(Duration::from_millis(sent_ms));
-                arrivals.last = Instant::now();
+                let delay = arrivals
+                    .start_time
+                    .elapsed()
+                    .saturating_sub(Duration::from_millis(sent_ms));
+                arrivals.last_arrival = Instant::now();
                 arrivals.numbers.insert(number);
                 arrivals.delays.push(delay.as_secs_f64());
                 "250 2.0.0 taken\r\n"

@@ -13,14 +13,14 @@ pub(super) const SENDER_NAME: &str = "out.demo.test";
 pub(super) const DOMAINS_MAX: u64 = 32_000;
 
 /// Set for the process that runs in the namespaces.
-const INSIDE: &str = "HOLDFAST_BENCH_IN_NAMESPACES";
-const ALIVE: Ipv4Addr = Ipv4Addr::new(198, 18, 0, 1);
-const REFUSING: Ipv4Addr = Ipv4Addr::new(198, 19, 0, 1);
-const DROPPING: Ipv4Addr = Ipv4Addr::new(198, 19, 128, 1);
+const IN_NAMESPACES_ENV: &str = "HOLDFAST_BENCH_IN_NAMESPACES";
+const FIRST_LIVE_ADDRESS: Ipv4Addr = Ipv4Addr::new(198, 18, 0, 1);
+const FIRST_REFUSING_ADDRESS: Ipv4Addr = Ipv4Addr::new(198, 19, 0, 1);
+const FIRST_DROPPING_ADDRESS: Ipv4Addr = Ipv4Addr::new(198, 19, 128, 1);
 
 /// A setup script that then runs its argument. A local route assigns the addresses to this machine without exposing them to a
 /// server on any interface.
-const SET_UP: &str = r#"
+const SETUP_SCRIPT: &str = r#"
 ip link set lo up
 ip address add 192.0.2.1/32 dev lo
 ip route add local 198.18.0.0/15 dev lo src 192.0.2.1
@@ -45,13 +45,15 @@ impl World {
     /// # Errors
     /// When the namespaces cannot be created, or the inner process fails.
     pub(super) fn enter(is_all_alive: bool) -> anyhow::Result<Option<Self>> {
-        if std::env::var_os(INSIDE).is_some() {
+        if std::env::var_os(IN_NAMESPACES_ENV).is_some() {
             return Ok(Some(Self { is_all_alive }));
         }
         let mut unshare = Command::new("unshare");
         unshare.args(["--net", "--mount", "--pid", "--mount-proc", "--fork", "--kill-child"]);
-        unshare.args(["sh", "-ec", SET_UP, "sh"]).arg(std::env::current_exe()?);
-        unshare.args(std::env::args_os().skip(1)).env(INSIDE, "1");
+        unshare
+            .args(["sh", "-ec", SETUP_SCRIPT, "sh"])
+            .arg(std::env::current_exe()?);
+        unshare.args(std::env::args_os().skip(1)).env(IN_NAMESPACES_ENV, "1");
         let status = unshare.status().context("run unshare")?;
         ensure!(status.success(), "the run in its namespaces has failed; they need root");
         Ok(None)
@@ -64,9 +66,9 @@ impl World {
     /// The address of the domain's MX host.
     pub(super) fn address(self, domain: u16) -> Ipv4Addr {
         let first = match (self.is_alive(domain.into()), domain % 2) {
-            (true, _) => ALIVE,
-            (false, 0) => REFUSING,
-            (false, _) => DROPPING,
+            (true, _) => FIRST_LIVE_ADDRESS,
+            (false, 0) => FIRST_REFUSING_ADDRESS,
+            (false, _) => FIRST_DROPPING_ADDRESS,
         };
         (first.to_bits() + u32::from(domain)).into()
     }

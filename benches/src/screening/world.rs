@@ -15,11 +15,11 @@ use rustls::pki_types::PrivateKeyDer;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream, UdpSocket};
 
-use crate::limits::FILTER_TAKES;
+use crate::limits::FILTER_LATENCY;
 use crate::message::MessageGenerator;
 use crate::resolver;
 
-const CLIENT: &str = "bench.sender.test.";
+const CLIENT_HOSTNAME: &str = "bench.sender.test.";
 
 /// The mock resolver and filter. They answer as long as their runtime runs.
 pub(super) struct MockServices {
@@ -40,7 +40,9 @@ impl MockServices {
             key: KeyPair::generate_for(&PKCS_RSA_SHA256).context("make a key")?,
         };
         let key = STANDARD.encode(world.key.subject_public_key_info());
-        tokio::spawn(resolver::serve(socket, move |name, kind| data(&key, name, kind)));
+        tokio::spawn(resolver::serve(socket, move |name, kind| {
+            lookup_record(&key, name, kind)
+        }));
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
                 tokio::spawn(filter(BufReader::new(stream)));
@@ -50,7 +52,7 @@ impl MockServices {
     }
 
     /// Messages with a signature of the sender.
-    pub(super) fn stock(&self, size: usize) -> anyhow::Result<MessageGenerator> {
+    pub(super) fn signed_generator(&self, size: usize) -> anyhow::Result<MessageGenerator> {
         let key = RsaKey::<Sha256>::from_key_der(PrivateKeyDer::Pkcs8(self.key.serialize_der().into()));
         let signer = DkimSigner::from_key(key.map_err(|error| anyhow!("read the key: {error}"))?);
         let signer = signer
@@ -64,16 +66,16 @@ impl MockServices {
     }
 }
 
-fn data(key: &str, name: &str, kind: RecordType) -> Option<RData> {
+fn lookup_record(key: &str, name: &str, kind: RecordType) -> Option<RData> {
     let text = |text: &str| {
         TXT::try_new(text.as_bytes().chunks(u8::MAX.into()))
             .ok()
             .map(RData::TXT)
     };
     Some(match (kind, name) {
-        (RecordType::PTR, _) => RData::PTR(PTR(Name::from_ascii(CLIENT).ok()?)),
-        (RecordType::A, CLIENT) => RData::A(A(Ipv4Addr::LOCALHOST)),
-        (RecordType::TXT, "sender.test." | CLIENT) => text("v=spf1 ip4:127.0.0.1 -all")?,
+        (RecordType::PTR, _) => RData::PTR(PTR(Name::from_ascii(CLIENT_HOSTNAME).ok()?)),
+        (RecordType::A, CLIENT_HOSTNAME) => RData::A(A(Ipv4Addr::LOCALHOST)),
+        (RecordType::TXT, "sender.test." | CLIENT_HOSTNAME) => text("v=spf1 ip4:127.0.0.1 -all")?,
         (RecordType::TXT, "_dmarc.sender.test.") => text("v=DMARC1; p=reject")?,
         (RecordType::TXT, "bench._domainkey.sender.test.") => text(&format!("v=DKIM1; p={key}"))?,
         _ => return None,
@@ -88,7 +90,7 @@ async fn filter(mut stream: BufReader<TcpStream>) -> std::io::Result<()> {
         .lines()
         .find_map(|line| line.strip_prefix("Content-length: ")?.parse().ok());
     tokio::io::copy_buf(&mut (&mut stream).take(length.unwrap_or(0)), &mut tokio::io::sink()).await?;
-    tokio::time::sleep(FILTER_TAKES).await;
+    tokio::time::sleep(FILTER_LATENCY).await;
     stream
         .write_all(b"SPAMD/1.1 0 EX_OK\r\nSpam: False ; 0 / 5\r\n\r\n")
         .await

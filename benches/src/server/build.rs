@@ -15,19 +15,19 @@ const NODE: &str = "holdfast-node";
 pub(crate) struct Build {
     pub(crate) dir: PathBuf,
     /// Whether this is the build given with `--beside`.
-    pub(crate) is_second: bool,
+    pub(crate) is_second_build: bool,
     /// The clock that the programs use.
     pub(super) clock: Clock,
 }
 
 impl Build {
     /// Returns the build under test: the binaries in the directory `BENCH_PROGRAMS`, or else those next to this executable.
-    pub(crate) fn own() -> anyhow::Result<Self> {
+    pub(crate) fn under_test() -> anyhow::Result<Self> {
         let mut dir = std::env::current_exe().context("find this program")?;
         dir.pop();
         Ok(Self {
             dir: std::env::var_os("BENCH_PROGRAMS").map_or(dir, PathBuf::from),
-            is_second: false,
+            is_second_build: false,
             clock: Clock::default(),
         })
     }
@@ -36,7 +36,7 @@ impl Build {
     pub(crate) fn second(dir: &str) -> anyhow::Result<Self> {
         let build = Self {
             dir: std::path::absolute(dir)?,
-            is_second: true,
+            is_second_build: true,
             clock: Clock::default(),
         };
         for program in [build.dir.join(TOOL), build.dir.join(NODE)] {

@@ -42,8 +42,8 @@ impl Clock {
 
     /// Returns this clock's seconds since 1970.
     fn seconds(&self) -> anyhow::Result<u64> {
-        let said = run_checked(self.command("date").arg("+%s"))?;
-        String::from_utf8_lossy(&said).trim().parse().context("read the time")
+        let output = run_checked(self.command("date").arg("+%s"))?;
+        String::from_utf8_lossy(&output).trim().parse().context("read the time")
     }
 
     /// Returns a command that runs `program` with this clock.

@@ -31,9 +31,10 @@ pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
         .with_context(|| format!("make {}", dir.display()))?;
     let mail = dir.join("mail");
     fs::create_dir(&mail).with_context(|| format!("make {}", mail.display()))?;
-    chown(&mail, Some(owner.uid), Some(owner.gid)).with_context(|| format!("change the owner of {}", mail.display()))?;
+    chown(&mail, Some(owner.uid), Some(owner.gid))
+        .with_context(|| format!("change the owner of {}", mail.display()))?;
     let certificate = rcgen::generate_simple_self_signed(["localhost".to_owned()]).context("make a certificate")?;
-    let trusted = dir.join("certificate.pem");
+    let certificate_path = dir.join("certificate.pem");
     let ports = Ports {
         lmtp: free_address()?,
         imap: free_address()?,
@@ -41,49 +42,49 @@ pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
         pop3: free_address()?,
     };
     let texts = [
-        (trusted.clone(), certificate.cert.pem()),
+        (certificate_path.clone(), certificate.cert.pem()),
         (dir.join("key.pem"), certificate.signing_key.serialize_pem()),
         (dir.join("dovecot.conf"), configuration(dir, &owner, &ports)),
     ];
     for (file, text) in texts {
         fs::write(&file, text).with_context(|| format!("write {}", file.display()))?;
     }
-    let again = Master {
+    let launcher = Master {
         program,
         dir: dir.to_owned(),
         ports,
         clock: Clock::default(),
     };
-    let mut processes = again.launch().context("start Dovecot")?;
-    again.wait_ready(&mut processes).context("start Dovecot")?;
+    let mut processes = launcher.launch().context("start Dovecot")?;
+    launcher.wait_ready(&mut processes).context("start Dovecot")?;
     let version = version.split_whitespace().next().unwrap_or_default();
     Ok(Server {
         name: "Dovecot".to_owned(),
         description: format!("Dovecot {version}, sdbox, mail_fsync=always, one copy"),
-        is_second: false,
+        is_second_build: false,
         smtp: Vec::new(),
         lmtp: vec![ports.lmtp],
         imap: vec![ports.imap],
         imaps: vec![ports.imaps],
         pop3: vec![ports.pop3],
-        trust_anchor: trusted,
+        trust_anchor: certificate_path,
         dir: dir.to_owned(),
         roots: processes.iter().map(|process| process.child.id()).collect(),
         processes,
-        again: Box::new(again),
+        launcher: Box::new(launcher),
     })
 }
 
 /// Dovecot's processes may run as a different user than this process.
 fn ensure_traversable(dir: &Path) -> anyhow::Result<()> {
-    for above in dir.ancestors().skip(1) {
-        let mode = fs::metadata(above)
-            .with_context(|| format!("stat {}", above.display()))?
+    for ancestor in dir.ancestors().skip(1) {
+        let mode = fs::metadata(ancestor)
+            .with_context(|| format!("stat {}", ancestor.display()))?
             .mode();
         ensure!(
             mode & 0o001 != 0,
             "Dovecot's users cannot traverse {}: choose a directory with other parents using --dir DIR",
-            above.display()
+            ancestor.display()
         );
     }
     Ok(())
@@ -130,11 +131,11 @@ impl Launcher for Master {
 
 fn program() -> anyhow::Result<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
-    let mut places: Vec<PathBuf> = std::env::split_paths(&path).collect();
-    places.extend(["/usr/sbin".into(), "/usr/local/sbin".into()]);
-    let found = places
+    let mut search_dirs: Vec<PathBuf> = std::env::split_paths(&path).collect();
+    search_dirs.extend(["/usr/sbin".into(), "/usr/local/sbin".into()]);
+    let found = search_dirs
         .iter()
-        .map(|place| place.join("dovecot"))
+        .map(|dir| dir.join("dovecot"))
         .find(|file| file.is_file());
     found.context(
         "there is no Dovecot: install dovecot-lmtpd, dovecot-imapd and dovecot-pop3d, or leave it out of --servers",

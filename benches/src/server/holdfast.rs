@@ -13,8 +13,8 @@ use anyhow::{Context, bail, ensure};
 use serde_json::Value;
 
 use super::process::{Process, run_checked, stop_all, wait_listening};
-use super::{Build, Clock, Halt, Launcher, Server, loopback};
-use crate::limits::{ACCOUNTS, LOOK_EVERY, START_WITHIN};
+use super::{Build, Clock, Launcher, Server, StopMode, loopback};
+use crate::limits::{ACCOUNTS, POLL_INTERVAL, START_TIMEOUT};
 
 const SMTP: u16 = 25;
 const LMTP: u16 = 24;
@@ -43,26 +43,26 @@ impl Topology {
         }
     }
 
-    fn at(&self, node: u16, port: u16) -> std::net::SocketAddr {
+    fn address(&self, node: u16, port: u16) -> std::net::SocketAddr {
         loopback(self.base_port + PORT_STEP * node + port)
     }
 
-    fn at_all(&self, port: u16) -> Vec<std::net::SocketAddr> {
-        (1..=self.nodes).map(|node| self.at(node, port)).collect()
+    fn all_addresses(&self, port: u16) -> Vec<std::net::SocketAddr> {
+        (1..=self.nodes).map(|node| self.address(node, port)).collect()
     }
 }
 
-pub(super) fn start(dir: &Path, shape: Topology, build: &Build) -> anyhow::Result<Server> {
-    let name = shape.name() + if build.is_second { " (second build)" } else { "" };
+pub(super) fn start(dir: &Path, topology: Topology, build: &Build) -> anyhow::Result<Server> {
+    let name = topology.name() + if build.is_second_build { " (second build)" } else { "" };
     fs::create_dir_all(dir).with_context(|| format!("make {}", dir.display()))?;
     let log = dir.with_extension("log");
     let mut command = build.tool();
     let numbers = [
-        ("--nodes", u32::from(shape.nodes)),
-        ("--shelves", u32::from(shape.shelves)),
-        ("--groups", u32::from(shape.groups)),
+        ("--nodes", u32::from(topology.nodes)),
+        ("--shelves", u32::from(topology.shelves)),
+        ("--groups", u32::from(topology.groups)),
         ("--accounts", u32::try_from(ACCOUNTS).context("a number of accounts")?),
-        ("--base-port", u32::from(shape.base_port)),
+        ("--base-port", u32::from(topology.base_port)),
     ];
     command.arg("--dir").arg(dir).arg("demo");
     for (option, number) in numbers {
@@ -82,8 +82,8 @@ pub(super) fn start(dir: &Path, shape: Topology, build: &Build) -> anyhow::Resul
             let _ = sender.send(line);
         }
     });
-    let said = wait_ready(&lines, &log).with_context(|| format!("start Holdfast with {name}"))?;
-    let key_line = said.iter().find(|line| line.starts_with("recovery key"));
+    let output_lines = wait_ready(&lines, &log).with_context(|| format!("start Holdfast with {name}"))?;
+    let key_line = output_lines.iter().find(|line| line.starts_with("recovery key"));
     let pid = |node: u16| {
         let file = dir.join(format!("n{node}/pid"));
         let text = fs::read_to_string(&file).with_context(|| format!("read {}", file.display()))?;
@@ -92,24 +92,24 @@ pub(super) fn start(dir: &Path, shape: Topology, build: &Build) -> anyhow::Resul
     Ok(Server {
         description: format!(
             "Holdfast, {} groups, every message on {} of {} shelves, programs in {}",
-            shape.groups,
-            (shape.nodes * shape.shelves).min(3),
-            shape.nodes * shape.shelves,
+            topology.groups,
+            (topology.nodes * topology.shelves).min(3),
+            topology.nodes * topology.shelves,
             build.dir.display()
         ),
-        is_second: build.is_second,
-        smtp: shape.at_all(SMTP),
-        lmtp: shape.at_all(LMTP),
-        imap: shape.at_all(IMAP),
-        imaps: shape.at_all(IMAPS),
-        pop3: shape.at_all(POP3),
+        is_second_build: build.is_second_build,
+        smtp: topology.all_addresses(SMTP),
+        lmtp: topology.all_addresses(LMTP),
+        imap: topology.all_addresses(IMAP),
+        imaps: topology.all_addresses(IMAPS),
+        pop3: topology.all_addresses(POP3),
         trust_anchor: dir.join("n1/ca.pem"),
         dir: dir.to_owned(),
-        roots: (1..=shape.nodes).map(pid).collect::<anyhow::Result<_>>()?,
+        roots: (1..=topology.nodes).map(pid).collect::<anyhow::Result<_>>()?,
         processes: vec![process],
-        again: Box::new(Nodes {
+        launcher: Box::new(Nodes {
             dir: dir.to_owned(),
-            shape,
+            topology,
             build: build.clone(),
             recovery_key: key_line.and_then(|line| Some(line.rsplit_once(' ')?.1.to_owned())),
         }),
@@ -119,15 +119,15 @@ pub(super) fn start(dir: &Path, shape: Topology, build: &Build) -> anyhow::Resul
 
 /// Waits until the demo is ready. Returns the lines that it printed before.
 fn wait_ready(lines: &Receiver<String>, log: &Path) -> anyhow::Result<Vec<String>> {
-    let deadline = Instant::now() + START_WITHIN;
-    let mut seen = Vec::new();
+    let deadline = Instant::now() + START_TIMEOUT;
+    let mut output_lines = Vec::new();
     loop {
         match lines.recv_timeout(deadline.saturating_duration_since(Instant::now())) {
-            Ok(line) if line.starts_with("ready") => return Ok(seen),
-            Ok(line) => seen.push(line),
+            Ok(line) if line.starts_with("ready") => return Ok(output_lines),
+            Ok(line) => output_lines.push(line),
             Err(_) => {
                 let log = fs::read_to_string(log).unwrap_or_default();
-                bail!("the demo did not become ready:\n{}\n{log}", seen.join("\n"));
+                bail!("the demo did not become ready:\n{}\n{log}", output_lines.join("\n"));
             }
         }
     }
@@ -136,14 +136,14 @@ fn wait_ready(lines: &Receiver<String>, log: &Path) -> anyhow::Result<Vec<String
 /// The nodes of a demo that was stopped.
 struct Nodes {
     dir: PathBuf,
-    shape: Topology,
+    topology: Topology,
     build: Build,
     recovery_key: Option<String>,
 }
 
 impl Launcher for Nodes {
     fn launch(&self) -> anyhow::Result<Vec<Process>> {
-        (1..=self.shape.nodes)
+        (1..=self.topology.nodes)
             .map(|node| start_node(&self.build, &self.dir, node))
             .collect()
     }
@@ -152,12 +152,15 @@ impl Launcher for Nodes {
     fn wait_ready(&self, processes: &mut [Process]) -> anyhow::Result<()> {
         for (node, process) in (1..).zip(processes) {
             let log = self.dir.join(format!("n{node}/log"));
-            wait_listening(process, self.shape.at(node, IMAP), &log)?;
+            wait_listening(process, self.topology.address(node, IMAP), &log)?;
         }
-        let deadline = Instant::now() + START_WITHIN;
+        let deadline = Instant::now() + START_TIMEOUT;
         while !tool(&self.build, &self.dir, &["status"])?.status.success() {
-            ensure!(Instant::now() < deadline, "timed out waiting for all groups to have leaders");
-            thread::sleep(LOOK_EVERY);
+            ensure!(
+                Instant::now() < deadline,
+                "timed out waiting for all groups to have leaders"
+            );
+            thread::sleep(POLL_INTERVAL);
         }
         Ok(())
     }
@@ -168,25 +171,32 @@ impl Launcher for Nodes {
     }
 
     fn destroy_shelf(&self, processes: &mut [Process]) -> anyhow::Result<()> {
-        let (node, last) = (self.shape.nodes, processes.last_mut().context("the cluster is not running")?);
-        stop_all(std::slice::from_mut(last), Halt::Killed)?;
+        let (node, last) = (
+            self.topology.nodes,
+            processes.last_mut().context("the cluster is not running")?,
+        );
+        stop_all(std::slice::from_mut(last), StopMode::Killed)?;
         let shelf = self.dir.join(format!("n{node}/shelf1"));
         fs::remove_dir_all(&shelf)
             .and_then(|()| fs::create_dir(&shelf))
             .with_context(|| format!("empty {}", shelf.display()))?;
         *last = start_node(&self.build, &self.dir, node)?;
-        wait_listening(last, self.shape.at(node, IMAP), &self.dir.join(format!("n{node}/log")))?;
+        wait_listening(
+            last,
+            self.topology.address(node, IMAP),
+            &self.dir.join(format!("n{node}/log")),
+        )?;
         self.run_tool(&["shelf", "replace", &format!("n{node}/shelf1")])
             .map(drop)
     }
 
     fn add_node(&mut self, processes: &mut Vec<Process>) -> anyhow::Result<()> {
-        self.shape.nodes += 1;
-        let (node, name) = (self.shape.nodes, format!("n{}", self.shape.nodes));
+        self.topology.nodes += 1;
+        let (node, name) = (self.topology.nodes, format!("n{}", self.topology.nodes));
         let table = format!(
             "\n[[node]]\nname = '{name}'\nhost = '127.0.0.1'\nbind = ['127.0.0.1']\nbase_port = {}\nstate_dir = '{name}'\n\
              shelf = [{{ name = 'shelf1', path = '{name}-shelf1' }}]\n",
-            self.shape.at(node, 0).port()
+            self.topology.address(node, 0).port()
         );
         add_to_cluster_file(&self.dir, &table)?;
         let key = self.dir.with_extension("key");
@@ -202,22 +212,22 @@ impl Launcher for Nodes {
     }
 
     fn run_tool(&self, arguments: &[&str]) -> anyhow::Result<Value> {
-        let said = run_checked(tool_command(&self.build, &self.dir, arguments).arg("--json"))?;
-        serde_json::from_slice(&said).context("parse the tool's output")
+        let stdout = run_checked(tool_command(&self.build, &self.dir, arguments).arg("--json"))?;
+        serde_json::from_slice(&stdout).context("parse the tool's output")
     }
 
     fn is_fully_replicated(&self) -> anyhow::Result<bool> {
-        let told = tool(&self.build, &self.dir, &["status", "--json"])?;
-        let status: Value = serde_json::from_slice(&told.stdout).context("parse the tool's output")?;
-        let runs = |replica: &&Value| replica["state"] == "leader" || replica["state"] == "follower";
-        let is_whole = |group: &Value| {
+        let output = tool(&self.build, &self.dir, &["status", "--json"])?;
+        let status: Value = serde_json::from_slice(&output.stdout).context("parse the tool's output")?;
+        let is_running = |replica: &&Value| replica["state"] == "leader" || replica["state"] == "follower";
+        let has_all_replicas = |group: &Value| {
             group["replicas"]
                 .as_array()
-                .is_some_and(|of| of.iter().filter(runs).count() == 3)
+                .is_some_and(|replicas| replicas.iter().filter(is_running).count() == 3)
         };
         Ok(status["groups"]
             .as_array()
-            .is_some_and(|groups| groups.iter().all(is_whole)))
+            .is_some_and(|groups| groups.iter().all(has_all_replicas)))
     }
 }
 

@@ -22,7 +22,7 @@ pub(crate) use self::clock::Clock;
 pub(crate) use self::holdfast::Topology;
 use self::process::Process;
 pub(crate) use self::process::run_checked;
-use crate::limits::{LOOK_EVERY, SETTLE_WITHIN, SETTLED_CORES};
+use crate::limits::{POLL_INTERVAL, SETTLE_TIMEOUT, SETTLED_CORES};
 use crate::{cpu, disk};
 
 /// A running server.
@@ -32,7 +32,7 @@ pub(crate) struct Server {
     /// The description printed below the tables.
     pub(crate) description: String,
     /// Whether this server runs the second build. The preceding server in the list then runs this build, with the same topology.
-    pub(crate) is_second: bool,
+    pub(crate) is_second_build: bool,
     /// LMTP addresses. Clients use them round-robin.
     pub(crate) lmtp: Vec<SocketAddr>,
     /// SMTP addresses, which accept mail for remote sites.
@@ -49,7 +49,7 @@ pub(crate) struct Server {
     /// The processes whose CPU time counts, including their descendants.
     roots: Vec<u32>,
     processes: Vec<Process>,
-    again: Box<dyn Launcher>,
+    launcher: Box<dyn Launcher>,
 }
 
 /// Restarts a server in its directory.
@@ -88,8 +88,8 @@ trait Launcher: Send {
 
 /// How a server is stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Halt {
-    InOrder,
+pub(crate) enum StopMode {
+    Graceful,
     /// With SIGKILL.
     Killed,
 }
@@ -99,8 +99,8 @@ impl Server {
     ///
     /// # Errors
     /// When it does not start.
-    pub(crate) fn holdfast(dir: &Path, shape: Topology, build: &Build) -> anyhow::Result<Self> {
-        holdfast::start(dir, shape, build)
+    pub(crate) fn holdfast(dir: &Path, topology: Topology, build: &Build) -> anyhow::Result<Self> {
+        holdfast::start(dir, topology, build)
     }
 
     /// Starts the distribution's Dovecot, which accepts mail for any account.
@@ -140,13 +140,13 @@ impl Server {
 
     /// Waits until the server's background work ends, for at most [`SETTLE_TIMEOUT`]. Returns the server's CPU time.
     pub(crate) fn settle(&self) -> anyhow::Result<Duration> {
-        let deadline = Instant::now() + SETTLE_WITHIN;
+        let deadline = Instant::now() + SETTLE_TIMEOUT;
         let mut before = self.cpu()?;
         loop {
-            sleep(LOOK_EVERY);
+            sleep(POLL_INTERVAL);
             let now = self.cpu()?;
             let used = now.saturating_sub(before);
-            if used.as_secs_f64() < SETTLED_CORES * LOOK_EVERY.as_secs_f64() || Instant::now() >= deadline {
+            if used.as_secs_f64() < SETTLED_CORES * POLL_INTERVAL.as_secs_f64() || Instant::now() >= deadline {
                 return Ok(now);
             }
             before = now;
@@ -159,12 +159,12 @@ impl Server {
     /// # Errors
     /// When it does not stop or start, or its files remain cached.
     pub(crate) fn restart(&mut self, cold: bool) -> anyhow::Result<()> {
-        self.halt(Halt::InOrder)?;
+        self.halt(StopMode::Graceful)?;
         if cold {
             self.evict_from_page_cache()?;
         }
         self.launch()?;
-        let ready = self.again.wait_ready(&mut self.processes);
+        let ready = self.launcher.wait_ready(&mut self.processes);
         ready.with_context(|| format!("start {} again", self.name))
     }
 
@@ -173,7 +173,7 @@ impl Server {
     /// # Errors
     /// When it does not stop or start.
     pub(crate) fn restart_with(&mut self, clock: Clock) -> anyhow::Result<()> {
-        self.again.set_clock(clock)?;
+        self.launcher.set_clock(clock)?;
         self.restart(false)
     }
 
@@ -181,8 +181,8 @@ impl Server {
     ///
     /// # Errors
     /// When it does not stop in time.
-    pub(crate) fn halt(&mut self, how: Halt) -> anyhow::Result<()> {
-        let stopped = process::stop_all(&mut self.processes, how);
+    pub(crate) fn halt(&mut self, mode: StopMode) -> anyhow::Result<()> {
+        let stopped = process::stop_all(&mut self.processes, mode);
         self.processes.clear();
         self.roots.clear();
         stopped.with_context(|| format!("stop {}", self.name))
@@ -195,7 +195,7 @@ impl Server {
 
     /// Starts its processes, which may take a while to serve.
     pub(crate) fn launch(&mut self) -> anyhow::Result<()> {
-        let processes = self.again.launch();
+        let processes = self.launcher.launch();
         self.processes = processes.with_context(|| format!("start {} again", self.name))?;
         self.roots = self.processes.iter().map(|process| process.child.id()).collect();
         Ok(())
@@ -206,14 +206,14 @@ impl Server {
     /// # Errors
     /// When the server has no other copies, or the rebuild does not begin.
     pub(crate) fn destroy_shelf(&mut self) -> anyhow::Result<()> {
-        let lost = self.again.destroy_shelf(&mut self.processes);
+        let result = self.launcher.destroy_shelf(&mut self.processes);
         self.roots = self.processes.iter().map(|process| process.child.id()).collect();
-        lost.with_context(|| format!("destroy a shelf of {}", self.name))
+        result.with_context(|| format!("destroy a shelf of {}", self.name))
     }
 
     /// Whether all data is fully replicated.
     pub(crate) fn is_fully_replicated(&self) -> anyhow::Result<bool> {
-        self.again.is_fully_replicated()
+        self.launcher.is_fully_replicated()
     }
 
     /// Adds a node `nK`, whose shelf is the directory `nK-shelf1`. Returns once the cluster is healthy.
@@ -221,7 +221,7 @@ impl Server {
     /// # Errors
     /// When the server is not a cluster, or the node does not join.
     pub(crate) fn add_node(&mut self) -> anyhow::Result<()> {
-        let added = self.again.add_node(&mut self.processes);
+        let added = self.launcher.add_node(&mut self.processes);
         self.roots = self.processes.iter().map(|process| process.child.id()).collect();
         added.with_context(|| format!("add a node to {}", self.name))
     }
@@ -231,7 +231,7 @@ impl Server {
     /// # Errors
     /// When the server is not a cluster, or the tool exits non-zero.
     pub(crate) fn run_tool(&self, arguments: &[&str]) -> anyhow::Result<Value> {
-        self.again.run_tool(arguments)
+        self.launcher.run_tool(arguments)
     }
 
     /// Shuts the server down cleanly.
@@ -239,7 +239,7 @@ impl Server {
     /// # Errors
     /// When it does not stop in time.
     pub(crate) fn stop(mut self) -> anyhow::Result<()> {
-        self.halt(Halt::InOrder)
+        self.halt(StopMode::Graceful)
     }
 }
 

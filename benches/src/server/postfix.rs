@@ -10,7 +10,7 @@ use anyhow::Context;
 
 use super::process::{Process, run_checked, wait_listening};
 use super::{Launcher, Server, loopback};
-use crate::limits::{CONNECTIONS, POSTFIX_CONNECT_WITHIN, POSTFIX_SENDERS};
+use crate::limits::{CONNECTIONS, POSTFIX_CONNECT_TIMEOUT, POSTFIX_SENDERS};
 
 const PORT: u16 = 2525;
 
@@ -34,13 +34,13 @@ postlog unix-dgram n - n - 1 postlogd
 /// `name` is the host name. The caller has its own network namespace, where the port is free.
 pub(super) fn start(dir: &Path, name: &str) -> anyhow::Result<Server> {
     let default = |key| {
-        let said = run_checked(Command::new("/usr/sbin/postconf").args(["-dh", key])).context("install postfix")?;
-        anyhow::Ok(String::from_utf8_lossy(&said).trim().to_owned())
+        let output = run_checked(Command::new("/usr/sbin/postconf").args(["-dh", key])).context("install postfix")?;
+        anyhow::Ok(String::from_utf8_lossy(&output).trim().to_owned())
     };
-    let (at, seconds, clients) = (dir.display(), POSTFIX_CONNECT_WITHIN.as_secs(), CONNECTIONS[2]);
+    let (dir_name, seconds, clients) = (dir.display(), POSTFIX_CONNECT_TIMEOUT.as_secs(), CONNECTIONS[2]);
     let main = format!(
-        "compatibility_level = 3.6\nqueue_directory = {at}/queue\ndata_directory = {at}/data\nmaillog_file = {at}/log\n\
-         maillog_file_prefixes = {at}\nmyhostname = {name}\nmydestination =\nalias_maps =\nmynetworks = 127.0.0.0/8\n\
+        "compatibility_level = 3.6\nqueue_directory = {dir_name}/queue\ndata_directory = {dir_name}/data\nmaillog_file = {dir_name}/log\n\
+         maillog_file_prefixes = {dir_name}\nmyhostname = {name}\nmydestination =\nalias_maps =\nmynetworks = 127.0.0.0/8\n\
          inet_interfaces = loopback-only\ninet_protocols = ipv4\nsmtpd_peername_lookup = no\nin_flow_delay = 0\n\
          smtp_connect_timeout = {seconds}s\n"
     );
@@ -48,23 +48,23 @@ pub(super) fn start(dir: &Path, name: &str) -> anyhow::Result<Server> {
         "{} inet n - n - {clients} smtpd\nsmtp unix - - n - {POSTFIX_SENDERS} smtp\n{SERVICES}",
         loopback(PORT)
     );
-    fs::create_dir_all(dir.join("queue")).with_context(|| format!("make {at}"))?;
+    fs::create_dir_all(dir.join("queue")).with_context(|| format!("make {dir_name}"))?;
     fs::write(dir.join("main.cf"), main)?;
     fs::write(dir.join("master.cf"), master)?;
     // This creates the queue directories.
     run_checked(Command::new("/usr/sbin/postfix").arg("-c").arg(dir).arg("check"))?;
-    let again = Master {
+    let launcher = Master {
         program: Path::new(&default("daemon_directory")?).join("master"),
         dir: dir.to_owned(),
         address: loopback(PORT),
     };
-    let mut processes = again.launch()?;
-    again.wait_ready(&mut processes).context("start Postfix")?;
+    let mut processes = launcher.launch()?;
+    launcher.wait_ready(&mut processes).context("start Postfix")?;
     Ok(Server {
         name: format!("Postfix {}", default("mail_version")?),
         description: "Postfix, one copy".to_owned(),
-        is_second: false,
-        smtp: vec![again.address],
+        is_second_build: false,
+        smtp: vec![launcher.address],
         lmtp: Vec::new(),
         imap: Vec::new(),
         imaps: Vec::new(),
@@ -73,7 +73,7 @@ pub(super) fn start(dir: &Path, name: &str) -> anyhow::Result<Server> {
         dir: dir.to_owned(),
         roots: processes.iter().map(|process| process.child.id()).collect(),
         processes,
-        again: Box::new(again),
+        launcher: Box::new(launcher),
     })
 }
 

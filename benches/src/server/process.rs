@@ -11,8 +11,8 @@ use anyhow::{Context, bail, ensure};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-use super::Halt;
-use crate::limits::{LOOK_EVERY, START_WITHIN, STOP_WITHIN};
+use super::StopMode;
+use crate::limits::{POLL_INTERVAL, START_TIMEOUT, STOP_TIMEOUT};
 
 /// A child process that is stopped when dropped.
 pub(super) struct Process {
@@ -39,7 +39,7 @@ impl Process {
     }
 
     fn wait_for_exit(&mut self) -> anyhow::Result<()> {
-        let deadline = Instant::now() + STOP_WITHIN;
+        let deadline = Instant::now() + STOP_TIMEOUT;
         while self.exit_status()?.is_none() {
             if Instant::now() >= deadline {
                 self.child
@@ -48,17 +48,17 @@ impl Process {
                     .context("kill a process")?;
                 bail!("the process did not exit in time and was killed");
             }
-            sleep(LOOK_EVERY);
+            sleep(POLL_INTERVAL);
         }
         Ok(())
     }
 }
 
 /// Stops processes at the same time, so that none of them waits for another one that is gone.
-pub(super) fn stop_all(processes: &mut [Process], how: Halt) -> anyhow::Result<()> {
-    let signal = match how {
-        Halt::InOrder => Signal::SIGTERM,
-        Halt::Killed => Signal::SIGKILL,
+pub(super) fn stop_all(processes: &mut [Process], mode: StopMode) -> anyhow::Result<()> {
+    let signal = match mode {
+        StopMode::Graceful => Signal::SIGTERM,
+        StopMode::Killed => Signal::SIGKILL,
     };
     processes
         .iter_mut()
@@ -76,13 +76,13 @@ impl Drop for Process {
 
 /// Waits until something listens at `address`.
 pub(super) fn wait_listening(process: &mut Process, address: SocketAddr, log: &Path) -> anyhow::Result<()> {
-    let deadline = Instant::now() + START_WITHIN;
+    let deadline = Instant::now() + START_TIMEOUT;
     while TcpStream::connect(address).is_err() {
         if process.exit_status()?.is_some() || Instant::now() >= deadline {
             let log = fs::read_to_string(log).unwrap_or_default();
             bail!("nothing answers at {address}:\n{log}");
         }
-        sleep(LOOK_EVERY);
+        sleep(POLL_INTERVAL);
     }
     Ok(())
 }
@@ -90,7 +90,7 @@ pub(super) fn wait_listening(process: &mut Process, address: SocketAddr, log: &P
 /// Runs a command and returns its standard output. Fails on a non-zero exit status.
 pub(crate) fn run_checked(command: &mut Command) -> anyhow::Result<Vec<u8>> {
     let Output { status, stdout, stderr } = command.output().with_context(|| format!("run {command:?}"))?;
-    let said = String::from_utf8_lossy(&stderr) + String::from_utf8_lossy(&stdout);
-    ensure!(status.success(), "{command:?}: {status}: {said}");
+    let output_text = String::from_utf8_lossy(&stderr) + String::from_utf8_lossy(&stdout);
+    ensure!(status.success(), "{command:?}: {status}: {output_text}");
     Ok(stdout)
 }

@@ -36,14 +36,14 @@ fuzz_target!(|input: &[u8]| {
 });
 
 /// Returns everything that is externally observable about one connection.
-fn run(config: &Config, message: &[u8], bytes: &[u8], cut: usize) -> impl PartialEq + std::fmt::Debug + use<> {
+fn run(config: &Config, message: &[u8], bytes: &[u8], packet_bytes: usize) -> impl PartialEq + std::fmt::Debug + use<> {
     let mut session = Session::new(config.clone(), &[message, b"Subject: b\r\n\r\n.\r\n"]);
-    let mut said = Vec::new();
-    for packet in bytes.chunks(cut) {
+    let mut output = Vec::new();
+    for packet in bytes.chunks(packet_bytes) {
         if !session.server.wants_input() {
             break;
         }
-        said.extend(session.send(packet));
+        output.extend(session.send(packet));
     }
-    (said, session.committed, session.closed, session.has_quit)
+    (output, session.committed, session.closed, session.has_quit)
 }

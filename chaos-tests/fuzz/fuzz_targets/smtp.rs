@@ -31,14 +31,14 @@ fuzz_target!(|input: &[u8]| {
 });
 
 /// Returns everything that is externally observable about one connection.
-fn run(config: &Config, bytes: &[u8], cut: usize) -> impl PartialEq + std::fmt::Debug + use<> {
+fn run(config: &Config, bytes: &[u8], packet_bytes: usize) -> impl PartialEq + std::fmt::Debug + use<> {
     let mut session = Session::new(config.clone());
-    let mut said = String::new();
-    for packet in bytes.chunks(cut) {
+    let mut output = String::new();
+    for packet in bytes.chunks(packet_bytes) {
         if !session.server.wants_input() {
             break;
         }
-        said += &session.send(packet);
+        output += &session.send(packet);
     }
     let Session {
         delivered,
@@ -48,5 +48,5 @@ fn run(config: &Config, bytes: &[u8], cut: usize) -> impl PartialEq + std::fmt::
         has_quit,
         ..
     } = session;
-    (said, delivered, faults, log_ins, closed, has_quit)
+    (output, delivered, faults, log_ins, closed, has_quit)
 }

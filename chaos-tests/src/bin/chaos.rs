@@ -63,7 +63,7 @@ enum Command {
         #[arg(long)]
         real: bool,
         /// In the simulator, seeds that are multiples of N use real replication; the others use replicas that only lag
-        #[arg(long, value_name = "N", default_value_t = RAFT_EVERY, conflicts_with = "real")]
+        #[arg(long, value_name = "N", default_value_t = RAFT_SEED_INTERVAL, conflicts_with = "real")]
         raft_every: u64,
     },
     /// Open a shelf under one fault at a time: each read and listing wrong once, each header bit, each file damaged
@@ -113,13 +113,13 @@ enum Command {
     Upgrade {
         /// Directory with holdfast and holdfast-node of the older release [default: the binaries next to this executable, acting
         /// as if they supported one level less]
-        #[arg(long, value_name = "DIR", value_parser = release)]
+        #[arg(long, value_name = "DIR_ENV", value_parser = parse_release_dir)]
         older: Option<PathBuf>,
     },
 }
 
 /// Validates that a directory has both binaries of a release.
-fn release(dir: &str) -> Result<PathBuf, String> {
+fn parse_release_dir(dir: &str) -> Result<PathBuf, String> {
     let dir = PathBuf::from(dir);
     let programs = ["holdfast", "holdfast-node"].map(|name| dir.join(name));
     match programs.iter().find(|program| !program.is_file()) {
@@ -129,10 +129,10 @@ fn release(dir: &str) -> Result<PathBuf, String> {
 }
 
 /// One seed in this many also runs three extra scenarios: wrong clocks only, resized groups, and machines that join and leave.
-const CLOCKS_EVERY: u64 = 5;
+const EXTRA_SCENARIO_SEED_INTERVAL: u64 = 5;
 /// Real replication makes an IMAP model run several times as expensive, so only one seed in this many uses it. The number is odd,
 /// so that half of the other seeds still have faults.
-const RAFT_EVERY: u64 = 11;
+const RAFT_SEED_INTERVAL: u64 = 11;
 
 fn main() -> ExitCode {
     match Args::parse().command {
@@ -165,7 +165,7 @@ fn main() -> ExitCode {
         Command::StrictReceiver => {
             print!(
                 "{}",
-                machines::run_steps("signatures.sh", &machines::THREE, "strict_receiver")
+                machines::run_steps("signatures.sh", &machines::THREE_MACHINES, "strict_receiver")
             );
             ExitCode::SUCCESS
         }
@@ -201,56 +201,62 @@ fn report_outcome(outcome: Result<impl Display, impl Display>) -> ExitCode {
     }
 }
 
-fn sending(harms: &[sending::SenderFault], times: usize) -> ExitCode {
-    let harms = if harms.is_empty() {
+fn sending(faults: &[sending::SenderFault], times: usize) -> ExitCode {
+    let faults = if faults.is_empty() {
         sending::SenderFault::value_variants()
     } else {
-        harms
+        faults
     };
-    report_outcome(sending::run(&harms.repeat(times)))
+    report_outcome(sending::run(&faults.repeat(times)))
 }
 
 fn routes() -> ExitCode {
-    let far = machines::MachineSpec {
+    let remote_host = machines::MachineSpec {
         name: "far",
         address: "192.0.2.21",
         disks: 0,
     };
-    let shapes = [&machines::THREE[..], &[far]].concat();
-    print!("{}", machines::run_steps("routes.sh", &shapes, "every_route"));
-    print!("{}", machines::run_steps("takeover.sh", &shapes, "every_takeover"));
+    let machine_specs = [&machines::THREE_MACHINES[..], &[remote_host]].concat();
+    print!("{}", machines::run_steps("routes.sh", &machine_specs, "every_route"));
+    print!(
+        "{}",
+        machines::run_steps("takeover.sh", &machine_specs, "every_takeover")
+    );
     ExitCode::SUCCESS
 }
 
 fn beside_postfix() -> ExitCode {
-    let shapes = [("n1", "192.0.2.11"), ("peer", "192.0.2.12"), ("far", "192.0.2.21")];
-    let shapes = shapes.map(|(name, address)| machines::MachineSpec {
+    let machine_specs = [("n1", "192.0.2.11"), ("peer", "192.0.2.12"), ("far", "192.0.2.21")];
+    let machine_specs = machine_specs.map(|(name, address)| machines::MachineSpec {
         name,
         address,
         disks: 0,
     });
-    print!("{}", machines::run_steps("beside_postfix.sh", &shapes, "compare"));
+    print!(
+        "{}",
+        machines::run_steps("beside_postfix.sh", &machine_specs, "compare")
+    );
     ExitCode::SUCCESS
 }
 
-fn outages(harm: outage::FaultKind, times: usize) -> ExitCode {
-    match outage::run(harm, times) {
+fn outages(fault: outage::FaultKind, times: usize) -> ExitCode {
+    match outage::run(fault, times) {
         Ok(report) => {
             println!("{report}");
             ExitCode::SUCCESS
         }
-        Err(what) => {
-            println!("{what}");
+        Err(violation) => {
+            println!("{violation}");
             ExitCode::FAILURE
         }
     }
 }
 
-fn campaign(first_seed: u64, runs: u64, rounds: u32, harms: &[FaultKind]) -> ExitCode {
-    let all = if harms.is_empty() { FaultKind::ALL } else { harms };
+fn campaign(first_seed: u64, runs: u64, rounds: u32, faults: &[FaultKind]) -> ExitCode {
+    let selected_faults = if faults.is_empty() { FaultKind::ALL } else { faults };
     let (mut total, mut failed) = (campaign::Report::default(), 0);
     for seed in first_seed..first_seed.saturating_add(runs) {
-        match campaign::run(seed, rounds, all) {
+        match campaign::run(seed, rounds, selected_faults) {
             Ok(report) => {
                 println!("seed {seed}: all holds: {report}");
                 total += report;
@@ -258,10 +264,10 @@ fn campaign(first_seed: u64, runs: u64, rounds: u32, harms: &[FaultKind]) -> Exi
             Err(violation) => {
                 failed += 1;
                 println!("{violation}");
-                let harms: Vec<String> = harms.iter().map(FaultKind::to_string).collect();
+                let faults: Vec<String> = faults.iter().map(FaultKind::to_string).collect();
                 println!(
                     "run it again: make chaos SEED={seed} ROUNDS={rounds} HARM=\"{}\"",
-                    harms.join(" ")
+                    faults.join(" ")
                 );
             }
         }
@@ -277,21 +283,21 @@ fn campaign(first_seed: u64, runs: u64, rounds: u32, harms: &[FaultKind]) -> Exi
 fn imap_model(first_seed: u64, runs: u64, is_real: bool, raft_every: u64) -> ExitCode {
     let seeds = first_seed..first_seed.saturating_add(runs);
     let (mut total, mut failed) = (imap_model::Report::default(), 0);
-    let mut note = |seed, outcome: Result<imap_model::Report, imap_model::Violation>| match outcome {
+    let mut record_outcome = |seed, outcome: Result<imap_model::Report, imap_model::Violation>| match outcome {
         Ok(report) => total += report,
         Err(violation) => {
             failed += 1;
-            let how = if is_real {
+            let rerun_args = if is_real {
                 "--real".to_owned()
             } else {
                 format!("--raft-every {raft_every}")
             };
             println!("seed {seed}:\n{violation}");
-            println!("run it again: make imap-model SEED={seed} RUNS=1 ARGS=\"{how}\"");
+            println!("run it again: make imap-model SEED={seed} RUNS=1 ARGS=\"{rerun_args}\"");
         }
     };
     if is_real {
-        imap_model::real::run(seeds, note);
+        imap_model::real::run(seeds, record_outcome);
     } else {
         let simulator = Simulator::default();
         for seed in seeds {
@@ -300,7 +306,7 @@ fn imap_model(first_seed: u64, runs: u64, is_real: bool, raft_every: u64) -> Exi
             } else {
                 Groups::Lagging
             };
-            note(seed, simulator.run(seed, groups, None));
+            record_outcome(seed, simulator.run(seed, groups, None));
         }
     }
     println!("{runs} runs, {failed} failed: {total}");
@@ -317,7 +323,7 @@ fn simulate(first_seed: u64, runs: u64) -> ExitCode {
     for seed in first_seed..first_seed.saturating_add(runs) {
         let shape = [Shape::THREE_NODES, Shape::ONE_NODE, Shape::FIVE_NODES][usize::try_from(seed % 3).unwrap_or(0)];
         let mut outcomes = vec![sim::run(seed, shape)];
-        if seed % CLOCKS_EVERY == 0 {
+        if seed % EXTRA_SCENARIO_SEED_INTERVAL == 0 {
             outcomes.push(sim::run_clocks(seed));
             outcomes.push(sim::seats::run(seed));
             outcomes.push(sim::growth::run(seed));

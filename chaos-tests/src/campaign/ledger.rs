@@ -69,7 +69,7 @@ type Flagged = Option<bool>;
 
 #[derive(Clone, Copy, Debug)]
 struct MessageState {
-    form: Arrival,
+    arrival: Arrival,
     /// The server has acknowledged the message, or has shown it to a client.
     is_certain: bool,
     /// The server has acknowledged the message as queued for delivery.
@@ -80,20 +80,20 @@ struct MessageState {
 
 /// What is known of a mailbox.
 #[derive(Debug, Default)]
-struct Uids {
+struct MailboxUids {
     uid_validity: Option<u32>,
     /// Lowest UIDNEXT that may still be shown.
-    floor: u32,
-    numbers: BTreeMap<u32, u32>,
-    uids: BTreeMap<u32, u32>,
+    uid_next_floor: u32,
+    number_by_uid: BTreeMap<u32, u32>,
+    uid_by_number: BTreeMap<u32, u32>,
 }
 
 #[derive(Debug, Default)]
 struct AccountLedger {
-    fates: BTreeMap<u32, MessageState>,
-    mailboxes: BTreeMap<Folder, Uids>,
+    messages: BTreeMap<u32, MessageState>,
+    mailboxes: BTreeMap<Folder, MailboxUids>,
     /// The final view of the first node that was checked. The other nodes must show the same.
-    last: Option<View>,
+    final_view: Option<View>,
 }
 
 /// A message as a node shows it.
@@ -113,70 +113,75 @@ pub(super) struct KnownLocations(BTreeMap<u32, Option<Folder>>);
 
 /// The expected state of all accounts. Accounts are numbered from 1.
 pub(super) struct Ledger {
-    books: Vec<Mutex<AccountLedger>>,
-    desks: Vec<Mutex<()>>,
+    accounts: Vec<Mutex<AccountLedger>>,
+    account_locks: Vec<Mutex<()>>,
 }
 
 impl Ledger {
     pub(super) fn new(accounts: u32) -> Self {
         Self {
-            books: (0..accounts).map(|_| Mutex::default()).collect(),
-            desks: (0..accounts).map(|_| Mutex::default()).collect(),
+            accounts: (0..accounts).map(|_| Mutex::default()).collect(),
+            account_locks: (0..accounts).map(|_| Mutex::default()).collect(),
         }
     }
 
     fn account_ledger(&self, account: u32) -> MutexGuard<'_, AccountLedger> {
-        self.books[account as usize - 1].lock().expect("no client panics")
+        self.accounts[account as usize - 1].lock().expect("no client panics")
     }
 
     /// Takes the lock for changing an account's messages. Returns `None` if another client holds it.
     pub(super) fn try_lock_account(&self, account: u32) -> Option<MutexGuard<'_, ()>> {
-        self.desks[account as usize - 1].try_lock().ok()
+        self.account_locks[account as usize - 1].try_lock().ok()
     }
 
     /// Records that a message is about to be sent to an account.
-    pub(super) fn record_send(&self, account: u32, number: u32, form: Arrival) {
-        let fate = MessageState {
-            form,
+    pub(super) fn record_send(&self, account: u32, number: u32, arrival: Arrival) {
+        let state = MessageState {
+            arrival,
             is_certain: false,
             is_queued: false,
             progress: Progress::Untouched,
             flagged: Some(false),
         };
-        self.account_ledger(account).fates.insert(number, fate);
+        self.account_ledger(account).messages.insert(number, state);
     }
 
     /// Records that the server has acknowledged the message.
     pub(super) fn record_acknowledged(&self, account: u32, number: u32) {
-        self.change(account, number, |fate| fate.is_certain = true);
+        self.update_message(account, number, |state| state.is_certain = true);
     }
 
     /// Records that the server has queued the message for delivery.
     pub(super) fn record_queued(&self, account: u32, number: u32) {
-        self.change(account, number, |fate| fate.is_queued = true);
+        self.update_message(account, number, |state| state.is_queued = true);
     }
 
     /// Records that all queues are empty.
-    pub(super) fn note_all_delivered(&self) {
-        for book in &self.books {
-            for fate in book.lock().expect("no client panics").fates.values_mut() {
-                fate.is_certain |= fate.is_queued;
+    pub(super) fn record_all_delivered(&self) {
+        for ledger in &self.accounts {
+            for state in ledger.lock().expect("no client panics").messages.values_mut() {
+                state.is_certain |= state.is_queued;
             }
         }
     }
 
-    fn change<T>(&self, account: u32, number: u32, change: impl FnOnce(&mut MessageState) -> T) -> T {
-        let mut book = self.account_ledger(account);
-        change(book.fates.get_mut(&number).expect("the message was recorded as sent"))
+    fn update_message<T>(&self, account: u32, number: u32, change: impl FnOnce(&mut MessageState) -> T) -> T {
+        let mut ledger = self.account_ledger(account);
+        change(
+            ledger
+                .messages
+                .get_mut(&number)
+                .expect("the message was recorded as sent"),
+        )
     }
 
     /// Claims a message for an operation, excluding other clients from then on. Returns whether that succeeded. Requires the
     /// account's lock.
-    pub(super) fn claim(&self, account: u32, number: u32, act: Operation) -> bool {
-        self.change(account, number, |fate| {
-            let is_free = fate.progress == Progress::Untouched;
+    pub(super) fn claim(&self, account: u32, number: u32, operation: Operation) -> bool {
+        self.update_message(account, number, |state| {
+            let is_free = state.progress == Progress::Untouched;
             if is_free {
-                fate.progress = Progress::Begun(act);
+                state.progress = Progress::Begun(operation);
             }
             is_free
         })
@@ -184,9 +189,9 @@ impl Ledger {
 
     /// Records that the server has acknowledged the claimed operation.
     pub(super) fn record_done(&self, account: u32, number: u32) {
-        self.change(account, number, |fate| {
-            if let Progress::Begun(act) = fate.progress {
-                fate.progress = Progress::Done(act);
+        self.update_message(account, number, |state| {
+            if let Progress::Begun(operation) = state.progress {
+                state.progress = Progress::Done(operation);
             }
         });
     }
@@ -194,41 +199,45 @@ impl Ledger {
     /// Returns the new value for a message's flag, if it may be changed. The flag is unknown until [`Self::record_flag`] is
     /// called. Requires the account's lock.
     pub(super) fn begin_flag_change(&self, account: u32, number: u32) -> Option<bool> {
-        self.change(account, number, |fate| match fate.progress {
-            Progress::Untouched => fate.flagged.take().map(|is_set| !is_set),
+        self.update_message(account, number, |state| match state.progress {
+            Progress::Untouched => state.flagged.take().map(|is_set| !is_set),
             _ => None,
         })
     }
 
     /// Records that the server has acknowledged the flag change.
     pub(super) fn record_flag(&self, account: u32, number: u32, is_set: bool) {
-        self.change(account, number, |fate| fate.flagged = Some(is_set));
+        self.update_message(account, number, |state| state.flagged = Some(is_set));
     }
 
     /// Returns the lowest UIDNEXT that a SELECT started after this call may report.
-    pub(super) fn uid_next_floor(&self, account: u32, place: Folder) -> u32 {
-        self.account_ledger(account).mailboxes.entry(place).or_default().floor
+    pub(super) fn uid_next_floor(&self, account: u32, folder: Folder) -> u32 {
+        self.account_ledger(account)
+            .mailboxes
+            .entry(folder)
+            .or_default()
+            .uid_next_floor
     }
 
     /// Checks and records a SELECT result. `floor` must have been read before the SELECT.
     pub(super) fn record_select(
         &self,
         account: u32,
-        place: Folder,
+        folder: Folder,
         floor: u32,
         selected: Selected,
     ) -> Result<(), Violation> {
-        let mut book = self.account_ledger(account);
-        let uids = book.mailboxes.entry(place).or_default();
-        uids.check_uid_validity(account, place, selected.uid_validity)?;
+        let mut ledger = self.account_ledger(account);
+        let uids = ledger.mailboxes.entry(folder).or_default();
+        uids.check_uid_validity(account, folder, selected.uid_validity)?;
         if selected.uid_next < floor {
             let (shown, user) = (selected.uid_next, user(account));
             return Err(Violation(format!(
                 "{user} {}: UIDNEXT is {shown} after {floor}",
-                place.name()
+                folder.name()
             )));
         }
-        uids.floor = uids.floor.max(selected.uid_next);
+        uids.uid_next_floor = uids.uid_next_floor.max(selected.uid_next);
         Ok(())
     }
 
@@ -236,47 +245,49 @@ impl Ledger {
     pub(super) fn record_seen(
         &self,
         account: u32,
-        place: Folder,
+        folder: Folder,
         uid_validity: u32,
         uid: u32,
         number: u32,
     ) -> Result<(), Violation> {
-        let mut book = self.account_ledger(account);
-        let wrong = |what: String| Violation(format!("{} {}: {what}", user(account), place.name()));
-        let Some(fate) = book.fates.get_mut(&number) else {
-            return Err(wrong(format!("nobody sent message {number}")));
+        let mut ledger = self.account_ledger(account);
+        let violation = |description: String| Violation(format!("{} {}: {description}", user(account), folder.name()));
+        let Some(state) = ledger.messages.get_mut(&number) else {
+            return Err(violation(format!("nobody sent message {number}")));
         };
-        fate.is_certain = true;
-        let uids = book.mailboxes.entry(place).or_default();
-        uids.check_uid_validity(account, place, uid_validity)?;
-        let known = *uids.numbers.entry(uid).or_insert(number);
-        if known != number {
-            return Err(wrong(format!("UID {uid} was message {known} and is message {number}")));
+        state.is_certain = true;
+        let uids = ledger.mailboxes.entry(folder).or_default();
+        uids.check_uid_validity(account, folder, uid_validity)?;
+        let recorded = *uids.number_by_uid.entry(uid).or_insert(number);
+        if recorded != number {
+            return Err(violation(format!(
+                "UID {uid} was message {recorded} and is message {number}"
+            )));
         }
-        let known = *uids.uids.entry(number).or_insert(uid);
-        if known != uid {
-            return Err(wrong(format!("message {number} has UID {uid} and UID {known}")));
+        let recorded = *uids.uid_by_number.entry(number).or_insert(uid);
+        if recorded != uid {
+            return Err(violation(format!("message {number} has UID {uid} and UID {recorded}")));
         }
-        uids.floor = uids.floor.max(uid + 1);
+        uids.uid_next_floor = uids.uid_next_floor.max(uid + 1);
         Ok(())
     }
 
     /// Returns the messages whose location is certain.
     pub(super) fn known_locations(&self, account: u32) -> KnownLocations {
-        let book = self.account_ledger(account);
-        let places = book
-            .fates
+        let ledger = self.account_ledger(account);
+        let locations = ledger
+            .messages
             .iter()
-            .filter_map(|(number, fate)| Some((*number, fate.known_location()?)));
-        KnownLocations(places.collect())
+            .filter_map(|(number, state)| Some((*number, state.known_location()?)));
+        KnownLocations(locations.collect())
     }
 
     /// Checks a view against what was certain before it was read, except for messages that have changed since.
     pub(super) fn compare(&self, account: u32, before: &KnownLocations, view: &View) -> Result<(), Violation> {
         let now = self.known_locations(account);
-        for (number, place) in &before.0 {
-            if now.0.get(number) == Some(place) {
-                expect(account, *number, view, &[*place])?;
+        for (number, location) in &before.0 {
+            if now.0.get(number) == Some(location) {
+                check_location(account, *number, view, &[*location])?;
             }
         }
         Ok(())
@@ -284,41 +295,44 @@ impl Ledger {
 
     /// Checks a node's final view, after all changes have stopped, against the whole ledger.
     pub(super) fn check_final_view(&self, account: u32, view: View) -> Result<(), Violation> {
-        let mut book = self.account_ledger(account);
-        for (number, fate) in &book.fates {
-            expect(account, *number, &view, fate.possible_locations())?;
+        let mut ledger = self.account_ledger(account);
+        for (number, state) in &ledger.messages {
+            check_location(account, *number, &view, state.possible_locations())?;
             let seen = view.values().flatten().find(|seen| seen.number == *number);
-            if let Some(fault) = seen.and_then(|seen| fate.flag_fault(*number, &seen.flags)) {
+            if let Some(fault) = seen.and_then(|seen| state.flag_mismatch(*number, &seen.flags)) {
                 return Err(Violation(format!("{}: message {number}: {fault}", user(account))));
             }
         }
-        match &book.last {
+        match &ledger.final_view {
             Some(last) if *last != view => Err(Violation(format!(
                 "{}: two nodes show different things: {last:?}, {view:?}",
                 user(account)
             ))),
             _ => {
-                book.last = Some(view);
+                ledger.final_view = Some(view);
                 Ok(())
             }
         }
     }
 
     /// Returns how a message arrived.
-    pub(super) fn form(&self, account: u32, number: u32) -> Option<Arrival> {
-        self.account_ledger(account).fates.get(&number).map(|fate| fate.form)
+    pub(super) fn arrival(&self, account: u32, number: u32) -> Option<Arrival> {
+        self.account_ledger(account)
+            .messages
+            .get(&number)
+            .map(|state| state.arrival)
     }
 }
 
-impl Uids {
-    fn check_uid_validity(&mut self, account: u32, place: Folder, shown: u32) -> Result<(), Violation> {
-        let known = *self.uid_validity.get_or_insert(shown);
-        if known == shown {
+impl MailboxUids {
+    fn check_uid_validity(&mut self, account: u32, folder: Folder, shown: u32) -> Result<(), Violation> {
+        let recorded = *self.uid_validity.get_or_insert(shown);
+        if recorded == shown {
             return Ok(());
         }
-        let (user, place) = (user(account), place.name());
+        let (user, folder) = (user(account), folder.name());
         Err(Violation(format!(
-            "{user} {place}: UIDVALIDITY was {known} and is {shown}"
+            "{user} {folder}: UIDVALIDITY was {recorded} and is {shown}"
         )))
     }
 }
@@ -346,9 +360,9 @@ impl MessageState {
         }
     }
 
-    fn flag_fault(&self, number: u32, flags: &[String]) -> Option<String> {
+    fn flag_mismatch(&self, number: u32, flags: &[String]) -> Option<String> {
         let has = |flag: &str| flags.iter().any(|each| each == flag);
-        let answered = self.form == Arrival::Appended && is_answered(number);
+        let answered = self.arrival == Arrival::Appended && is_answered(number);
         let is_wrong = self.flagged.is_some_and(|is_set| is_set != has("\\Flagged"))
             || has("\\Answered") != answered
             || (has("\\Deleted") && self.progress != Progress::Begun(Operation::Remove));
@@ -367,27 +381,27 @@ pub(super) fn is_answered(number: u32) -> bool {
 }
 
 /// Fails unless `view` shows the message exactly once, in one of the `allowed` locations.
-fn expect(account: u32, number: u32, view: &View, places: &[Option<Folder>]) -> Result<(), Violation> {
-    let of_place = |(place, seen): (&Folder, &Vec<SeenMessage>)| {
+fn check_location(account: u32, number: u32, view: &View, allowed: &[Option<Folder>]) -> Result<(), Violation> {
+    let locations_in = |(folder, seen): (&Folder, &Vec<SeenMessage>)| {
         let count = seen.iter().filter(|seen| seen.number == number).count();
-        std::iter::repeat_n(Some(*place), count).collect::<Vec<_>>()
+        std::iter::repeat_n(Some(*folder), count).collect::<Vec<_>>()
     };
-    let mut found: Vec<Option<Folder>> = view.iter().flat_map(of_place).collect();
+    let mut found: Vec<Option<Folder>> = view.iter().flat_map(locations_in).collect();
     if found.is_empty() {
         found.push(None);
     }
-    if found.len() == 1 && places.contains(&found[0]) {
+    if found.len() == 1 && allowed.contains(&found[0]) {
         return Ok(());
     }
-    let names = |places: &[Option<Folder>]| {
-        let name = |place: &Option<Folder>| place.map_or("nowhere", Folder::name);
-        places.iter().map(name).collect::<Vec<_>>()
+    let names = |allowed: &[Option<Folder>]| {
+        let name = |folder: &Option<Folder>| folder.map_or("nowhere", Folder::name);
+        allowed.iter().map(name).collect::<Vec<_>>()
     };
     Err(Violation(format!(
         "{}: message {number} was found: {}; it should be: {}",
         user(account),
         names(&found).join(" and "),
-        names(places).join(" or ")
+        names(allowed).join(" or ")
     )))
 }
 
@@ -448,7 +462,7 @@ mod tests {
                 .compare(ACCOUNT, &ledger.known_locations(ACCOUNT), &inbox(&[]))
                 .is_ok()
         );
-        ledger.note_all_delivered();
+        ledger.record_all_delivered();
         assert!(ledger.check_final_view(ACCOUNT, inbox(&[])).is_err());
         assert!(ledger.check_final_view(ACCOUNT, inbox(&[seen(1, 2)])).is_ok());
     }
@@ -459,7 +473,7 @@ mod tests {
         let both = BTreeMap::from([(Folder::Inbox, vec![seen(1, 2)]), (Folder::Archive, vec![seen(1, 2)])]);
         let here = || inbox(&[seen(1, 2)]);
         let nowhere = || inbox(&[]);
-        for (act, done, right) in [
+        for (operation, done, allowed_views) in [
             (Operation::Move, false, vec![here(), archived.clone()]),
             (Operation::Move, true, vec![archived.clone()]),
             (Operation::Remove, false, vec![here(), nowhere()]),
@@ -467,12 +481,16 @@ mod tests {
         ] {
             for view in [here(), nowhere(), archived.clone(), both.clone()] {
                 let ledger = one_acknowledged();
-                assert!(ledger.claim(ACCOUNT, 2, act) && !ledger.claim(ACCOUNT, 2, act));
+                assert!(ledger.claim(ACCOUNT, 2, operation) && !ledger.claim(ACCOUNT, 2, operation));
                 if done {
                     ledger.record_done(ACCOUNT, 2);
                 }
                 let outcome = ledger.check_final_view(ACCOUNT, view.clone());
-                assert_eq!(outcome.is_ok(), right.contains(&view), "{act:?} {done} {view:?}");
+                assert_eq!(
+                    outcome.is_ok(),
+                    allowed_views.contains(&view),
+                    "{operation:?} {done} {view:?}"
+                );
             }
         }
     }

@@ -20,39 +20,39 @@ pub(super) const DOWN_MS_MAX: u64 = 1_500;
 /// Maximum duration of a disk hang. Waits for the disk time out after ten seconds.
 pub(super) const HANG_MS_MAX: u64 = 12_000;
 /// Accounts that are spot-checked in a round.
-pub(super) const LOOKS: u32 = 3;
+pub(super) const SPOT_CHECKS_PER_ROUND: u32 = 3;
 
 /// Sending clients for each protocol.
 pub(super) const SENDERS: u64 = 2;
 /// Clients that work on messages over IMAP.
-pub(super) const CURATORS: u64 = 2;
+pub(super) const IMAP_MUTATORS: u64 = 2;
 /// Messages that a client sends before it reconnects.
-pub(super) const MESSAGES_OF_A_VISIT: u32 = 12;
+pub(super) const MESSAGES_PER_SESSION: u32 = 12;
 /// Messages that a client works on before it reconnects.
-pub(super) const ACTS_OF_A_VISIT: u32 = 8;
+pub(super) const OPERATIONS_PER_SESSION: u32 = 8;
 /// Pause between two messages of one client, in milliseconds.
 pub(super) const PACE_MS_MAX: u64 = 60;
 /// Maximum pause between two messages in the test suite, once the cluster has survived a fault. It leaves CPU time for concurrent
 /// tests.
-pub(super) const CALM_PACE_MS_MAX: u64 = 400;
+pub(super) const REDUCED_LOAD_PACE_MS_MAX: u64 = 400;
 /// Maximum recipient accounts of one message.
 pub(super) const RECIPIENTS_MAX: usize = 3;
 /// Maximum deletions in one POP3 session.
 pub(super) const DELETIONS_MAX: usize = 2;
 /// Clients choose the messages to work on from this many newest ones.
-pub(super) const NEWEST: u32 = 40;
+pub(super) const NEWEST_MESSAGES_WINDOW: u32 = 40;
 
 /// Maximum body size of an ordinary message.
 pub(super) const BODY_BYTES_MAX: usize = 8_000;
 /// One message in this many is large: it takes several pieces of 256 KiB.
-pub(super) const LARGE_EVERY: u32 = 60;
+pub(super) const LARGE_MESSAGE_INTERVAL: u32 = 60;
 /// Maximum body size of a large message.
 pub(super) const LARGE_BYTES_MAX: usize = 800_000;
 
 /// How long a client may get only temporary failures. Longer than any server timeout, and shorter than a user would tolerate.
-pub(super) const PUT_OFF_WITHIN: Duration = Duration::from_secs(60);
+pub(super) const TEMPORARY_FAILURE_TIMEOUT: Duration = Duration::from_secs(60);
 /// After the last round, every message must be accepted within this time.
-pub(super) const DRAIN_WITHIN: Duration = Duration::from_secs(120);
+pub(super) const DRAIN_TIMEOUT: Duration = Duration::from_secs(120);
 
 const _: () = assert!(NODES >= 3 && NODES % 2 == 1);
 const _: () = assert!(UP_MS_MIN < UP_MS_MAX);

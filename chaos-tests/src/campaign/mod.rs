@@ -9,7 +9,7 @@
 //!
 //! Must not know: the internals of a node.
 
-mod harm;
+mod fault_kind;
 mod ledger;
 mod limits;
 mod message;
@@ -26,7 +26,7 @@ use std::ops::AddAssign;
 use std::thread;
 use std::time::Duration;
 
-pub use self::harm::FaultKind;
+pub use self::fault_kind::FaultKind;
 use self::limits::{ACCOUNTS, GROUPS, NODES, SHELVES};
 use self::rounds::{Load, Rounds};
 pub use self::world::Counts;
@@ -52,9 +52,9 @@ pub struct Violation(String);
 #[derive(Clone, Debug, Default)]
 pub struct Report {
     /// For each fault: how often it was injected, and the longest wait for a reply in a session at an unaffected node.
-    pub harms: BTreeMap<FaultKind, (u32, Duration)>,
+    pub faults: BTreeMap<FaultKind, (u32, Duration)>,
     /// The data lost in power cuts.
-    pub lost: LostData,
+    pub lost_data: LostData,
     /// Counts of client operations and outcomes.
     pub counts: Counts,
     /// The longest time from a node's start until it served and every group had a leader.
@@ -80,11 +80,11 @@ impl Report {
 
 impl AddAssign for Report {
     fn add_assign(&mut self, other: Self) {
-        for (harm, (times, pause)) in other.harms {
-            let (all, longest) = self.harms.entry(harm).or_default();
-            (*all, *longest) = (*all + times, pause.max(*longest));
+        for (fault, (times, pause)) in other.faults {
+            let (total_times, longest) = self.faults.entry(fault).or_default();
+            (*total_times, *longest) = (*total_times + times, pause.max(*longest));
         }
-        self.lost += other.lost;
+        self.lost_data += other.lost_data;
         self.counts += other.counts;
         self.longest_restart = self.longest_restart.max(other.longest_restart);
         self.longest_recovery = self.longest_recovery.max(other.longest_recovery);
@@ -94,20 +94,20 @@ impl AddAssign for Report {
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (harm, (times, pause)) in &self.harms {
-            write!(f, "{times} {harm} (pause {} ms), ", pause.as_millis())?;
+        for (fault, (times, pause)) in &self.faults {
+            write!(f, "{times} {fault} (pause {} ms), ", pause.as_millis())?;
         }
         write!(
             f,
             "{} blocks and {} names lost; {}",
-            self.lost.blocks, self.lost.names, self.counts
+            self.lost_data.blocks, self.lost_data.names, self.counts
         )?;
-        for (what, longest) in [
+        for (label, longest) in [
             ("restart", self.longest_restart),
             ("return", self.longest_recovery),
             ("repair", self.longest_repair),
         ] {
-            write!(f, "; longest {what} {} ms", longest.as_millis())?;
+            write!(f, "; longest {label} {} ms", longest.as_millis())?;
         }
         Ok(())
     }
@@ -118,9 +118,10 @@ impl fmt::Display for Report {
 /// # Panics
 /// When an invariant is violated, or the cluster cannot be run at all.
 #[must_use]
-pub fn run_in_suite(seed: u64, rounds: u32, harms: &[FaultKind]) -> Report {
-    println!("seed {seed}, {rounds} rounds of {harms:?}");
-    let report = run_under(Load::AroundFaults, seed, rounds, harms).unwrap_or_else(|violation| panic!("{violation}"));
+pub fn run_in_suite(seed: u64, rounds: u32, faults: &[FaultKind]) -> Report {
+    println!("seed {seed}, {rounds} rounds of {faults:?}");
+    let report =
+        run_with_load(Load::AroundFaults, seed, rounds, faults).unwrap_or_else(|violation| panic!("{violation}"));
     println!("{report}");
     report
 }
@@ -132,34 +133,34 @@ pub fn run_in_suite(seed: u64, rounds: u32, harms: &[FaultKind]) -> Report {
 ///
 /// # Panics
 /// When the cluster cannot be run at all, or `faults` is empty.
-pub fn run(seed: u64, rounds: u32, harms: &[FaultKind]) -> Result<Report, Violation> {
-    run_under(Load::Always, seed, rounds, harms)
+pub fn run(seed: u64, rounds: u32, faults: &[FaultKind]) -> Result<Report, Violation> {
+    run_with_load(Load::Always, seed, rounds, faults)
 }
 
-fn run_under(load: Load, seed: u64, rounds: u32, harms: &[FaultKind]) -> Result<Report, Violation> {
-    if !harms.contains(&FaultKind::Partition) {
-        return run_here(load, seed, rounds, harms, None);
+fn run_with_load(load: Load, seed: u64, rounds: u32, faults: &[FaultKind]) -> Result<Report, Violation> {
+    if !faults.contains(&FaultKind::Partition) {
+        return run_on_this_thread(load, seed, rounds, faults, None);
     }
     // Use a separate thread, because a thread cannot leave the private network again.
-    let run = || run_here(load, seed, rounds, harms, Some(&PrivateNetwork::enter()));
+    let run = || run_on_this_thread(load, seed, rounds, faults, Some(&PrivateNetwork::enter()));
     thread::scope(|scope| scope.spawn(run).join()).unwrap_or_else(|panic| std::panic::resume_unwind(panic))
 }
 
-fn run_here(
+fn run_on_this_thread(
     load: Load,
     seed: u64,
     rounds: u32,
-    harms: &[FaultKind],
+    faults: &[FaultKind],
     network: Option<&PrivateNetwork>,
 ) -> Result<Report, Violation> {
-    let mut cluster = match harms.iter().any(|harm| harm.needs_mounts()) {
+    let mut cluster = match faults.iter().any(|fault| fault.needs_mounts()) {
         false => Cluster::start(SHAPE),
         true => Cluster::start_on_mounts(SHAPE, seed),
     };
     let mut report = Report::default();
-    let may_rebuild = harms.contains(&FaultKind::Rot);
-    report.counts = work_during(&mut cluster, seed, may_rebuild, |world, cluster| {
-        Rounds::new(world, cluster, network, &mut report, load).run(rounds, harms)
+    let may_rebuild = faults.contains(&FaultKind::Rot);
+    report.counts = run_with_clients(&mut cluster, seed, may_rebuild, |world, cluster| {
+        Rounds::new(world, cluster, network, &mut report, load).run(rounds, faults)
     })?;
     Ok(report)
 }
@@ -172,39 +173,39 @@ fn run_here(
 ///
 /// # Errors
 /// The first violation. The cluster's directory is then preserved, and the text names it.
-pub(crate) fn work_during(
+pub(crate) fn run_with_clients(
     cluster: &mut Cluster,
     seed: u64,
     may_rebuild: bool,
-    act: impl FnOnce(&World, &mut Cluster) -> Result<(), Violation>,
+    operation: impl FnOnce(&World, &mut Cluster) -> Result<(), Violation>,
 ) -> Result<Counts, Violation> {
     let world = World::new(cluster, seed);
-    let acted = thread::scope(|scope| {
+    let operation_result = thread::scope(|scope| {
         let workers = sender::start(scope, &world)
             .into_iter()
             .chain(mutator::start(scope, &world));
         let workers: Vec<_> = workers.collect();
-        let clients_end = StopClientsGuard(&world);
-        let acted = act(&world, cluster);
-        drop(clients_end);
+        let stop_clients = StopClientsGuard(&world);
+        let operation_result = operation(&world, cluster);
+        drop(stop_clients);
         let panicked = workers.into_iter().filter_map(|worker| worker.join().err()).count();
-        acted.and_then(|()| match panicked {
+        operation_result.and_then(|()| match panicked {
             0 => Ok(()),
             _ => Err(Violation("a client of the test panicked".to_owned())),
         })
     });
-    let outcome = acted
+    let outcome = operation_result
         .and_then(|()| world.verdict())
         .and_then(|()| scan(&world, cluster))
         .and_then(|()| match may_rebuild {
             true => Ok(()),
             false => check_nothing_rebuilt(cluster),
         });
-    outcome.map_err(|Violation(what)| {
+    outcome.map_err(|Violation(description)| {
         cluster.print_log_tails();
         let dir = cluster.preserve_dir().display();
         Violation(format!(
-            "seed {seed}, round {}: {what}; the cluster is kept in {dir}",
+            "seed {seed}, round {}: {description}; the cluster is kept in {dir}",
             world.round()
         ))
     })?;
@@ -233,7 +234,7 @@ fn check_nothing_rebuilt(cluster: &Cluster) -> Result<(), Violation> {
 /// Scans all nodes concurrently, then runs `holdfast check`.
 fn scan(world: &World, cluster: &Cluster) -> Result<(), Violation> {
     cluster.wait_until_delivered();
-    world.ledger.note_all_delivered();
+    world.ledger.record_all_delivered();
     thread::scope(|scope| {
         let scans = cluster.nodes().map(|node| {
             scope.spawn(move || {

@@ -6,12 +6,12 @@ use rand::RngExt;
 use rand::seq::IndexedRandom;
 
 use super::ledger::{Folder, Operation};
-use super::limits::{ACTS_OF_A_VISIT, CURATORS, DELETIONS_MAX, NEWEST};
+use super::limits::{DELETIONS_MAX, IMAP_MUTATORS, NEWEST_MESSAGES_WINDOW, OPERATIONS_PER_SESSION};
 use super::message;
 use super::verify;
-use super::world::{Client, Fault, NodeSession, World};
+use super::world::{Client, NodeSession, SessionError, World};
 use crate::process::client::Imap;
-use crate::process::limits::LOOK_EVERY;
+use crate::process::limits::POLL_INTERVAL;
 
 /// Starts all of these clients.
 pub(super) fn start<'scope>(
@@ -19,34 +19,34 @@ pub(super) fn start<'scope>(
     world: &'scope World,
 ) -> Vec<ScopedJoinHandle<'scope, ()>> {
     let client = |number: u64| Client::new(world.seed ^ (number << 48));
-    let mut popper = client(CURATORS + 1);
+    let mut pop3_client = client(IMAP_MUTATORS + 1);
     let start = |mut client| scope.spawn(move || run_client_loop(world, "IMAP", &mut client, mutate_messages));
-    let mut all: Vec<_> = (1..=CURATORS).map(client).map(start).collect();
-    all.push(scope.spawn(move || run_client_loop(world, "POP3", &mut popper, delete)));
-    all
+    let mut handles: Vec<_> = (1..=IMAP_MUTATORS).map(client).map(start).collect();
+    handles.push(scope.spawn(move || run_client_loop(world, "POP3", &mut pop3_client, delete)));
+    handles
 }
 
 /// The work of one session at one node, on one account.
-type Work = fn(&World, NodeSession, u32, &mut Client) -> Result<(), Fault>;
+type SessionFn = fn(&World, NodeSession, u32, &mut Client) -> Result<(), SessionError>;
 
-fn run_client_loop(world: &World, what: &str, client: &mut Client, work: Work) {
+fn run_client_loop(world: &World, protocol: &str, client: &mut Client, run_session: SessionFn) {
     while world.is_running() {
-        thread::sleep(LOOK_EVERY);
-        let account = World::any_account(&mut client.rng);
-        let Some(visit) = world.choose(None, &mut client.rng) else {
+        thread::sleep(POLL_INTERVAL);
+        let account = World::random_account(&mut client.rng);
+        let Some(node_session) = world.choose_session(None, &mut client.rng) else {
             client.reset_wait();
             continue;
         };
-        let Some(_desk) = world.ledger.try_lock_account(account) else {
+        let Some(_account_lock) = world.ledger.try_lock_account(account) else {
             continue;
         };
-        let outcome = match work(world, visit, account, client) {
+        let outcome = match run_session(world, node_session, account, client) {
             Ok(()) => {
                 client.reset_wait();
                 Ok(())
             }
-            Err(Fault::Violation(violation)) => Err(violation),
-            Err(Fault::Client(trouble)) => world.tolerate_failure(client, visit, what, &trouble),
+            Err(SessionError::Violation(violation)) => Err(violation),
+            Err(SessionError::Client(error)) => world.tolerate_failure(client, node_session, protocol, &error),
         };
         if let Err(violation) = outcome {
             return world.record_violation(violation);
@@ -55,10 +55,22 @@ fn run_client_loop(world: &World, what: &str, client: &mut Client, work: Work) {
 }
 
 /// Changes some of the newest messages of an account.
-fn mutate_messages(world: &World, visit: NodeSession, account: u32, client: &mut Client) -> Result<(), Fault> {
-    let mut session = visit.imap(world, account)?;
-    let found = verify::open(world, &mut session, account, Folder::Inbox, message::SECTION, 0)?;
-    for _ in 0..ACTS_OF_A_VISIT {
+fn mutate_messages(
+    world: &World,
+    node_session: NodeSession,
+    account: u32,
+    client: &mut Client,
+) -> Result<(), SessionError> {
+    let mut session = node_session.imap(world, account)?;
+    let found = verify::select_and_fetch(
+        world,
+        &mut session,
+        account,
+        Folder::Inbox,
+        message::MESSAGE_ID_SECTION,
+        0,
+    )?;
+    for _ in 0..OPERATIONS_PER_SESSION {
         let Some((seen, _)) = found.choose(&mut client.rng) else {
             break;
         };
@@ -69,12 +81,12 @@ fn mutate_messages(world: &World, visit: NodeSession, account: u32, client: &mut
             _ => flag(world, &mut session, account, uid, number)?,
         }
         client.reset_wait();
-        thread::sleep(LOOK_EVERY);
+        thread::sleep(POLL_INTERVAL);
     }
     Ok(session.log_out()?)
 }
 
-fn flag(world: &World, session: &mut Imap, account: u32, uid: u32, number: u32) -> Result<(), Fault> {
+fn flag(world: &World, session: &mut Imap, account: u32, uid: u32, number: u32) -> Result<(), SessionError> {
     if let Some(is_set) = world.ledger.begin_flag_change(account, number) {
         let sign = if is_set { '+' } else { '-' };
         session.store(uid, &format!("{sign}FLAGS (\\Flagged)"))?;
@@ -84,19 +96,19 @@ fn flag(world: &World, session: &mut Imap, account: u32, uid: u32, number: u32) 
     Ok(())
 }
 
-fn archive(world: &World, session: &mut Imap, account: u32, uid: u32, number: u32) -> Result<(), Fault> {
+fn archive(world: &World, session: &mut Imap, account: u32, uid: u32, number: u32) -> Result<(), SessionError> {
     if world.ledger.claim(account, number, Operation::Move) {
-        let put = session.move_to(uid, Folder::Archive.name())?;
+        let target = session.move_to(uid, Folder::Archive.name())?;
         world
             .ledger
-            .record_seen(account, Folder::Archive, put.uid_validity, put.uid, number)?;
+            .record_seen(account, Folder::Archive, target.uid_validity, target.uid, number)?;
         world.ledger.record_done(account, number);
         world.count(|counts| counts.moved += 1);
     }
     Ok(())
 }
 
-fn expunge(world: &World, session: &mut Imap, account: u32, uid: u32, number: u32) -> Result<(), Fault> {
+fn expunge(world: &World, session: &mut Imap, account: u32, uid: u32, number: u32) -> Result<(), SessionError> {
     if world.ledger.claim(account, number, Operation::Remove) {
         session.expunge(uid)?;
         world.ledger.record_done(account, number);
@@ -106,13 +118,13 @@ fn expunge(world: &World, session: &mut Imap, account: u32, uid: u32, number: u3
 }
 
 /// Deletes some of the newest messages of an account.
-fn delete(world: &World, visit: NodeSession, account: u32, client: &mut Client) -> Result<(), Fault> {
-    let mut session = visit.pop3(world, account)?;
+fn delete(world: &World, node_session: NodeSession, account: u32, client: &mut Client) -> Result<(), SessionError> {
+    let mut session = node_session.pop3(world, account)?;
     let rows = session.uidl()?;
-    let newest = &rows[rows.len().saturating_sub(NEWEST as usize)..];
+    let newest = &rows[rows.len().saturating_sub(NEWEST_MESSAGES_WINDOW as usize)..];
     let mut deleted = Vec::new();
     for (row, _) in newest.sample(&mut client.rng, DELETIONS_MAX) {
-        let number = message::number(&session.header(*row)?);
+        let number = message::parse_number(&session.header(*row)?);
         let Some(number) = number.filter(|number| world.ledger.claim(account, *number, Operation::Remove)) else {
             continue;
         };

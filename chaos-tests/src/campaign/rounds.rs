@@ -10,8 +10,8 @@ use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 
-use super::harm::FaultKind;
-use super::limits::{ACCOUNTS, DOWN_MS_MAX, HANG_MS_MAX, LOOKS, NODES, SHELVES, UP_MS_MAX, UP_MS_MIN};
+use super::fault_kind::FaultKind;
+use super::limits::{ACCOUNTS, DOWN_MS_MAX, HANG_MS_MAX, NODES, SHELVES, SPOT_CHECKS_PER_ROUND, UP_MS_MAX, UP_MS_MIN};
 use super::witness::Witness;
 use super::world::{NodeSession, World};
 use super::{Report, Violation, verify};
@@ -64,45 +64,50 @@ impl<'r> Rounds<'r> {
     }
 
     /// Runs `rounds` rounds, each with one of `faults`. Every fault is used once before any repeats.
-    pub(super) fn run(mut self, rounds: u32, harms: &[FaultKind]) -> Result<(), Violation> {
+    pub(super) fn run(mut self, rounds: u32, faults: &[FaultKind]) -> Result<(), Violation> {
         for node in self.cluster.nodes() {
             self.witnesses
                 .extend(Witness::of_node(self.world, node, &mut self.rng)?);
         }
-        let mut struck: BTreeMap<FaultKind, u32> = BTreeMap::new();
+        let mut injection_counts: BTreeMap<FaultKind, u32> = BTreeMap::new();
         for round in 1..=rounds {
             // After losing many shelves within minutes, a cluster waits for an operator, which would stall the campaign.
-            let may_strike =
-                |harm: &&FaultKind| **harm != FaultKind::Rot || harms.len() == 1 || !struck.contains_key(harm);
-            let times = |harm: &FaultKind| struck.get(harm).copied().unwrap_or(0);
-            let left = harms.iter().filter(may_strike);
-            let fewest = left.clone().map(times).min().unwrap_or(0);
-            let next: Vec<FaultKind> = left.filter(|harm| times(harm) == fewest).copied().collect();
-            let harm = *next.choose(&mut self.rng).expect("at least one fault is eligible");
-            let times = struck.entry(harm).or_default();
+            let may_inject = |fault: &&FaultKind| {
+                **fault != FaultKind::Rot || faults.len() == 1 || !injection_counts.contains_key(fault)
+            };
+            let times = |fault: &FaultKind| injection_counts.get(fault).copied().unwrap_or(0);
+            let eligible = faults.iter().filter(may_inject);
+            let min_count = eligible.clone().map(times).min().unwrap_or(0);
+            let candidates: Vec<FaultKind> = eligible.filter(|fault| times(fault) == min_count).copied().collect();
+            let fault = *candidates
+                .choose(&mut self.rng)
+                .expect("at least one fault is eligible");
+            let times = injection_counts.entry(fault).or_default();
             *times += 1;
-            let strikes_all = harm.all_nodes_period().is_some_and(|every| times.is_multiple_of(every));
+            let hits_all_nodes = fault
+                .all_nodes_period()
+                .is_some_and(|period| times.is_multiple_of(period));
             self.world.begin_round(round);
             self.pause(UP_MS_MIN..UP_MS_MAX);
             self.longest_pause = Duration::ZERO;
             // Replicas lost to the last fault may still be rebuilding. A cluster does not promise to survive two faults at once.
             self.cluster.wait_until_fully_replicated();
-            self.inject_fault(harm, strikes_all)
-                .map_err(|Violation(what)| Violation(format!("{harm}: {what}")))?;
-            let (times, pause) = self.report.harms.entry(harm).or_default();
+            self.inject_fault(fault, hits_all_nodes)
+                .map_err(|Violation(description)| Violation(format!("{fault}: {description}")))?;
+            let (times, pause) = self.report.faults.entry(fault).or_default();
             (*times, *pause) = (*times + 1, self.longest_pause.max(*pause));
             self.spot_check_accounts()?;
         }
         Ok(())
     }
 
-    fn inject_fault(&mut self, harm: FaultKind, strikes_all: bool) -> Result<(), Violation> {
-        let all: Vec<u16> = self.cluster.nodes().collect();
-        let victims = match strikes_all {
-            true => all,
-            false => all.sample(&mut self.rng, 1).copied().collect(),
+    fn inject_fault(&mut self, fault: FaultKind, hits_all_nodes: bool) -> Result<(), Violation> {
+        let nodes: Vec<u16> = self.cluster.nodes().collect();
+        let victims = match hits_all_nodes {
+            true => nodes,
+            false => nodes.sample(&mut self.rng, 1).copied().collect(),
         };
-        match harm {
+        match fault {
             FaultKind::Kill => {
                 self.mark_down(&victims);
                 self.cluster.kill_all(&victims);
@@ -116,13 +121,13 @@ impl<'r> Rounds<'r> {
                         seed: self.rng.random(),
                     },
                 };
-                self.report.lost += self.cluster.cut_power(&victims, loss);
+                self.report.lost_data += self.cluster.cut_power(&victims, loss);
                 self.check_survivors_and_restart(&victims)
             }
             FaultKind::Rot => self.corrupt_shelf(victims[0]),
-            FaultKind::Partition => self.cut_off(&victims),
+            FaultKind::Partition => self.partition_and_heal(&victims),
             FaultKind::LinkCut | FaultKind::LyingLink | FaultKind::Hang | FaultKind::Full | FaultKind::NoPermission => {
-                self.inject_shelf_fault(harm, victims[0])
+                self.inject_shelf_fault(fault, victims[0])
             }
         }
     }
@@ -158,7 +163,7 @@ impl<'r> Rounds<'r> {
     }
 
     /// Partitions nodes from all others in both directions, then reconnects them.
-    fn cut_off(&mut self, victims: &[u16]) -> Result<(), Violation> {
+    fn partition_and_heal(&mut self, victims: &[u16]) -> Result<(), Violation> {
         let network = self.network.expect("the cluster is in a private network");
         self.mark_down(victims);
         let port = |node: u16| self.cluster.port(node, 900);
@@ -171,25 +176,25 @@ impl<'r> Rounds<'r> {
         self.check_witnesses()?;
         self.pause(0..DOWN_MS_MAX);
         network.heal();
-        let returned = Instant::now();
+        let healed_at = Instant::now();
         for node in victims {
             verify::spot_check(
                 self.world,
                 NodeSession::at(self.world, *node),
-                World::any_account(&mut self.rng),
+                World::random_account(&mut self.rng),
             )?;
             self.world.mark_up(*node);
         }
-        self.report.longest_recovery = self.report.longest_recovery.max(returned.elapsed());
+        self.report.longest_recovery = self.report.longest_recovery.max(healed_at.elapsed());
         self.open_witnesses(victims)
     }
 
     /// Injects a fault into a shelf and checks that it causes no temporary failures for clients. Then ends the fault and checks
     /// that the shelf is used again. The node keeps running throughout.
-    fn inject_shelf_fault(&mut self, harm: FaultKind, node: u16) -> Result<(), Violation> {
-        let fault = fault(harm, &mut self.rng);
+    fn inject_shelf_fault(&mut self, kind: FaultKind, node: u16) -> Result<(), Violation> {
+        let fault = choose_shelf_fault(kind, &mut self.rng);
         let number = self.rng.random_range(1..=SHELVES);
-        let spoilt = self.cluster.shelf(node, number).inject(fault);
+        let fault_id = self.cluster.shelf(node, number).inject(fault);
         self.check_witnesses()?;
         self.cluster.wait_for_leaders();
         self.spot_check_accounts()?;
@@ -198,16 +203,16 @@ impl<'r> Rounds<'r> {
             self.cluster.wait_for_shelf(node, number, &["link-down"]);
         }
         self.pause(
-            0..if harm == FaultKind::Hang {
+            0..if kind == FaultKind::Hang {
                 HANG_MS_MAX
             } else {
                 DOWN_MS_MAX
             },
         );
-        self.cluster.shelf(node, number).end(spoilt);
-        let returned = Instant::now();
+        self.cluster.shelf(node, number).end(fault_id);
+        let fault_ended_at = Instant::now();
         self.cluster.wait_for_shelf(node, number, &["suspect", "healthy"]);
-        self.report.longest_recovery = self.report.longest_recovery.max(returned.elapsed());
+        self.report.longest_recovery = self.report.longest_recovery.max(fault_ended_at.elapsed());
         self.check_witnesses()
     }
 
@@ -223,8 +228,8 @@ impl<'r> Rounds<'r> {
         ];
         let kind = *kinds.choose(&mut self.rng).expect("the list is not empty");
         let number = self.rng.random_range(1..=SHELVES);
-        let is_on_its_way = self.rng.random();
-        if is_on_its_way {
+        let corrupts_writes = self.rng.random();
+        if corrupts_writes {
             let flipped = Fault::FlippedWrites {
                 files: Files::All,
                 one_in: WRITES_PER_FLIP,
@@ -236,11 +241,11 @@ impl<'r> Rounds<'r> {
         self.mark_down(&[node]);
         self.cluster.kill(node);
         let shelf = self.cluster.shelf(node, number);
-        if is_on_its_way {
+        if corrupts_writes {
             shelf.heal();
         } else {
-            let rotten = shelf.rot(Files::Of(kind), 1, self.rng.random());
-            rotten.map_err(|error| Violation(format!("failed to corrupt a file: {error}")))?;
+            let corrupted = shelf.rot(Files::Of(kind), 1, self.rng.random());
+            corrupted.map_err(|error| Violation(format!("failed to corrupt a file: {error}")))?;
         }
         self.check_survivors_and_restart(&[node])?;
         let started = Instant::now();
@@ -264,7 +269,7 @@ impl<'r> Rounds<'r> {
 
     /// Checks a few accounts at random nodes.
     fn spot_check_accounts(&mut self) -> Result<(), Violation> {
-        for _ in 0..LOOKS {
+        for _ in 0..SPOT_CHECKS_PER_ROUND {
             let visit = NodeSession::at(self.world, self.rng.random_range(1..=NODES));
             verify::spot_check(self.world, visit, self.rng.random_range(1..=ACCOUNTS))?;
         }
@@ -278,14 +283,14 @@ impl<'r> Rounds<'r> {
 }
 
 /// Chooses the file system fault for this round.
-fn fault(harm: FaultKind, rng: &mut StdRng) -> Fault {
+fn choose_shelf_fault(kind: FaultKind, rng: &mut StdRng) -> Fault {
     let errors = [LinkError::NotConnected, LinkError::Io, LinkError::Stale];
     let error = *errors.choose(rng).expect("the list is not empty");
     let flipped = |one_in| Fault::FlippedReads {
         files: Files::All,
         one_in,
     };
-    let lies = [
+    let unreliable_link_faults = [
         flipped(2),
         flipped(20),
         Fault::ShortReads { one_in: 2 },
@@ -298,13 +303,13 @@ fn fault(harm: FaultKind, rng: &mut StdRng) -> Fault {
             error,
         },
     ];
-    let hang = |calls| Fault::Hang { calls, lasting: None };
+    let hang = |calls| Fault::Hang { calls, duration: None };
     let slow = |calls, ms| Fault::Slow {
         calls,
-        by: Duration::from_millis(ms),
+        delay: Duration::from_millis(ms),
     };
-    let kinds: &[Fault] = match harm {
-        FaultKind::LyingLink => &lies,
+    let kinds: &[Fault] = match kind {
+        FaultKind::LyingLink => &unreliable_link_faults,
         FaultKind::Full => &[Fault::Full],
         FaultKind::Hang => &[
             hang(Calls::All),

@@ -16,7 +16,7 @@ use rand::{RngExt, SeedableRng};
 
 use super::Violation;
 use super::ledger::Ledger;
-use super::limits::{ACCOUNTS, CALM_PACE_MS_MAX, DRAIN_WITHIN, PACE_MS_MAX, PUT_OFF_WITHIN};
+use super::limits::{ACCOUNTS, DRAIN_TIMEOUT, PACE_MS_MAX, REDUCED_LOAD_PACE_MS_MAX, TEMPORARY_FAILURE_TIMEOUT};
 use crate::process::Cluster;
 use crate::process::client::{ClientError, Imap, Pop3, Smtp, SmtpProtocol};
 
@@ -24,20 +24,20 @@ use crate::process::client::{ClientError, Imap, Pop3, Smtp, SmtpProtocol};
 const MAILDROP_LOCKED: &str = "[IN-USE]";
 
 /// Why a client's session ended early.
-pub(super) enum Fault {
+pub(super) enum SessionError {
     /// A failure that is allowed when nodes die.
     Client(ClientError),
     /// A violated invariant.
     Violation(Violation),
 }
 
-impl From<ClientError> for Fault {
-    fn from(trouble: ClientError) -> Self {
-        Self::Client(trouble)
+impl From<ClientError> for SessionError {
+    fn from(error: ClientError) -> Self {
+        Self::Client(error)
     }
 }
 
-impl From<Violation> for Fault {
+impl From<Violation> for SessionError {
     fn from(violation: Violation) -> Self {
         Self::Violation(violation)
     }
@@ -154,7 +154,7 @@ pub(crate) struct World {
     pub(super) ledger: Ledger,
     nodes: Vec<Node>,
     round: AtomicU32,
-    is_calm: AtomicBool,
+    is_load_reduced: AtomicBool,
     last_number: AtomicU32,
     stopped_at: Mutex<Option<Instant>>,
     violation: Mutex<Option<Violation>>,
@@ -165,7 +165,7 @@ pub(crate) struct World {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct NodeSession {
     pub(super) node: u16,
-    strikes: u32,
+    fault_count_at_start: u32,
 }
 
 /// Returns the login name of an account. Accounts are numbered from 1.
@@ -191,7 +191,7 @@ impl World {
             ledger: Ledger::new(ACCOUNTS),
             nodes,
             round: AtomicU32::new(0),
-            is_calm: AtomicBool::new(false),
+            is_load_reduced: AtomicBool::new(false),
             last_number: AtomicU32::new(0),
             stopped_at: Mutex::default(),
             violation: Mutex::default(),
@@ -205,18 +205,18 @@ impl World {
 
     pub(super) fn begin_round(&self, round: u32) {
         self.round.store(round, Ordering::SeqCst);
-        self.is_calm.store(false, Ordering::SeqCst);
+        self.is_load_reduced.store(false, Ordering::SeqCst);
     }
 
     /// Clients send less until the next round begins.
     pub(super) fn reduce_load(&self) {
-        self.is_calm.store(true, Ordering::SeqCst);
+        self.is_load_reduced.store(true, Ordering::SeqCst);
     }
 
     /// Pauses between two messages of a client.
     pub(super) fn pace(&self, rng: &mut StdRng) {
-        let ms_max = match self.is_calm.load(Ordering::SeqCst) {
-            true => CALM_PACE_MS_MAX,
+        let ms_max = match self.is_load_reduced.load(Ordering::SeqCst) {
+            true => REDUCED_LOAD_PACE_MS_MAX,
             false => PACE_MS_MAX,
         };
         thread::sleep(Duration::from_millis(rng.random_range(0..ms_max)));
@@ -255,7 +255,7 @@ impl World {
     /// Whether clients that have to finish something still have time.
     pub(super) fn has_time(&self) -> bool {
         let stopped_at = *self.stopped_at.lock().expect("no client panics");
-        stopped_at.is_none_or(|at| at.elapsed() < DRAIN_WITHIN) && self.verdict().is_ok()
+        stopped_at.is_none_or(|at| at.elapsed() < DRAIN_TIMEOUT) && self.verdict().is_ok()
     }
 
     /// Records a violation. Only the first one is reported.
@@ -284,17 +284,17 @@ impl World {
     }
 
     /// Returns a session at the preferred node if that is up, else at another node. Returns `None` when all nodes are down.
-    pub(super) fn choose(&self, preferred: Option<u16>, rng: &mut StdRng) -> Option<NodeSession> {
+    pub(super) fn choose_session(&self, preferred: Option<u16>, rng: &mut StdRng) -> Option<NodeSession> {
         // Create each session before checking that its node is up, so that a node that fails in between counts as failed.
-        let visits = (1..).zip(&self.nodes).map(|(node, _)| NodeSession::at(self, node));
-        let is_up = |visit: &NodeSession| self.node(visit.node).is_up.load(Ordering::SeqCst);
-        let up: Vec<NodeSession> = visits.filter(is_up).collect();
-        let wanted = up.iter().find(|visit| Some(visit.node) == preferred);
-        wanted.or_else(|| up.choose(rng)).copied()
+        let sessions = (1..).zip(&self.nodes).map(|(node, _)| NodeSession::at(self, node));
+        let is_up = |session: &NodeSession| self.node(session.node).is_up.load(Ordering::SeqCst);
+        let live_sessions: Vec<NodeSession> = sessions.filter(is_up).collect();
+        let preferred_session = live_sessions.iter().find(|session| Some(session.node) == preferred);
+        preferred_session.or_else(|| live_sessions.choose(rng)).copied()
     }
 
     /// Returns a random account.
-    pub(super) fn any_account(rng: &mut StdRng) -> u32 {
+    pub(super) fn random_account(rng: &mut StdRng) -> u32 {
         rng.random_range(1..=ACCOUNTS)
     }
 
@@ -304,26 +304,29 @@ impl World {
     pub(super) fn tolerate_failure(
         &self,
         client: &mut Client,
-        visit: NodeSession,
-        what: &str,
-        trouble: &ClientError,
+        node_session: NodeSession,
+        operation: &str,
+        error: &ClientError,
     ) -> Result<(), Violation> {
-        let was_struck = self.node(visit.node).fault_count.load(Ordering::SeqCst) != visit.strikes;
-        let is_excused = match trouble {
-            ClientError::Gone(_) | ClientError::Bye(_) => was_struck,
+        let had_fault =
+            self.node(node_session.node).fault_count.load(Ordering::SeqCst) != node_session.fault_count_at_start;
+        let is_tolerated = match error {
+            ClientError::Gone(_) | ClientError::Bye(_) => had_fault,
             // The lock of a session whose node died expires after a while.
             ClientError::Refused(text) if text.contains(MAILDROP_LOCKED) => true,
-            ClientError::Refused(_) => trouble.is_temporary() && client.stalled_since.elapsed() < PUT_OFF_WITHIN,
+            ClientError::Refused(_) => {
+                error.is_temporary() && client.stalled_since.elapsed() < TEMPORARY_FAILURE_TIMEOUT
+            }
             ClientError::Nonsense(_) => false,
         };
-        if !is_excused {
+        if !is_tolerated {
             return Err(Violation(format!(
-                "{what} at n{}, which had no fault injected, with no progress for this client for {} s: {trouble}",
-                visit.node,
+                "{operation} at n{}, which had no fault injected, with no progress for this client for {} s: {error}",
+                node_session.node,
                 client.stalled_since.elapsed().as_secs()
             )));
         }
-        self.count(|counts| match trouble {
+        self.count(|counts| match error {
             ClientError::Refused(_) => counts.deferred += 1,
             _ => counts.unanswered += 1,
         });
@@ -333,15 +336,18 @@ impl World {
 
 impl NodeSession {
     pub(super) fn at(world: &World, node: u16) -> Self {
-        let strikes = world.node(node).fault_count.load(Ordering::SeqCst);
-        Self { node, strikes }
+        let fault_count = world.node(node).fault_count.load(Ordering::SeqCst);
+        Self {
+            node,
+            fault_count_at_start: fault_count,
+        }
     }
 
-    pub(super) fn smtp(self, world: &World, dialect: SmtpProtocol) -> Result<Smtp, ClientError> {
+    pub(super) fn smtp(self, world: &World, protocol: SmtpProtocol) -> Result<Smtp, ClientError> {
         let node = world.node(self.node);
-        match dialect {
-            SmtpProtocol::Smtp => Smtp::connect(node.smtp, dialect),
-            SmtpProtocol::Lmtp => Smtp::connect(node.lmtp, dialect),
+        match protocol {
+            SmtpProtocol::Smtp => Smtp::connect(node.smtp, protocol),
+            SmtpProtocol::Lmtp => Smtp::connect(node.lmtp, protocol),
         }
     }
 
@@ -358,28 +364,28 @@ impl NodeSession {
 mod tests {
     use super::*;
 
-    fn is_tolerated(world: &World, visit: NodeSession, trouble: &ClientError) -> bool {
+    fn is_tolerated(world: &World, node_session: NodeSession, error: &ClientError) -> bool {
         world
-            .tolerate_failure(&mut Client::new(1), visit, "test", trouble)
+            .tolerate_failure(&mut Client::new(1), node_session, "test", error)
             .is_ok()
     }
 
     #[test]
     fn broken_session_is_tolerated_only_after_a_fault_on_its_node() {
         let world = World::unreachable();
-        let troubles = [
+        let errors = [
             ClientError::Gone("reset".to_owned()),
             ClientError::Bye("* BYE [UNAVAILABLE]".to_owned()),
         ];
-        let all = |visit, is_excused| {
-            troubles
+        let all = |node_session, is_excused| {
+            errors
                 .iter()
-                .all(|trouble| is_tolerated(&world, visit, trouble) == is_excused)
+                .all(|trouble| is_tolerated(&world, node_session, trouble) == is_excused)
         };
-        let visit = NodeSession::at(&world, 1);
-        assert!(all(visit, false));
+        let node_session = NodeSession::at(&world, 1);
+        assert!(all(node_session, false));
         world.mark_down(1);
-        assert!(all(visit, true));
+        assert!(all(node_session, true));
         world.mark_up(1);
         assert!(all(NodeSession::at(&world, 1), false));
     }
@@ -387,13 +393,13 @@ mod tests {
     #[test]
     fn temporary_failures_are_tolerated_only_for_a_limited_time() {
         let world = World::unreachable();
-        let visit = NodeSession::at(&world, 1);
+        let node_session = NodeSession::at(&world, 1);
         let refused = |text: &str| ClientError::Refused(text.to_owned());
-        assert!(is_tolerated(&world, visit, &refused("451 4.3.0 later")));
-        assert!(!is_tolerated(&world, visit, &refused("550 5.1.1 nobody")));
+        assert!(is_tolerated(&world, node_session, &refused("451 4.3.0 later")));
+        assert!(!is_tolerated(&world, node_session, &refused("550 5.1.1 nobody")));
         let mut client = Client::new(1);
-        client.stalled_since -= PUT_OFF_WITHIN;
-        let mut asks = |text: &str| world.tolerate_failure(&mut client, visit, "test", &refused(text));
-        assert!(asks("451 4.3.0 later").is_err() && asks("-ERR [IN-USE] locked").is_ok());
+        client.stalled_since -= TEMPORARY_FAILURE_TIMEOUT;
+        let mut tolerate = |text: &str| world.tolerate_failure(&mut client, node_session, "test", &refused(text));
+        assert!(tolerate("451 4.3.0 later").is_err() && tolerate("-ERR [IN-USE] locked").is_ok());
     }
 }

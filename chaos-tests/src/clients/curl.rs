@@ -9,7 +9,7 @@ use super::{DeliveryOutcome, Endpoint, OutgoingMessage, PASSWORD, Protocol, Send
 pub struct Curl;
 
 /// curl's exit codes when a server rejects what it sent (CURLE_SEND_ERROR, CURLE_WEIRD_SERVER_REPLY, CURLE_UPLOAD_FAILED).
-const REFUSED: [i32; 3] = [55, 8, 25];
+const REJECTION_EXIT_CODES: [i32; 3] = [55, 8, 25];
 
 impl Sender for Curl {
     fn name(&self) -> &'static str {
@@ -18,26 +18,26 @@ impl Sender for Curl {
 
     fn deliver(&self, to: &Endpoint, protocol: Protocol, messages: &[OutgoingMessage]) -> Vec<DeliveryOutcome> {
         assert_eq!(protocol, Protocol::Smtp, "curl does not speak LMTP");
-        let deliver = |errand: &OutgoingMessage| {
+        let deliver = |message: &OutgoingMessage| {
             let mut curl = curl(to);
             curl.arg("--ssl-reqd")
                 .arg(format!("smtp://localhost:{}/curl.example", to.port(25)))
-                .args(["--mail-from", &errand.sender(), "--mail-rcpt", &errand.recipient()])
+                .args(["--mail-from", &message.sender(), "--mail-rcpt", &message.recipient()])
                 .arg("--upload-file")
-                .arg(&errand.file);
-            answer(errand, &mut curl)
+                .arg(&message.file);
+            delivery_outcome(message, &mut curl)
         };
         messages.iter().map(deliver).collect()
     }
 }
 
 impl Submitter for Curl {
-    fn submit(&self, at: &Endpoint, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
+    fn submit(&self, endpoint: &Endpoint, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
         let scheme = if standard_port == 465 { "smtps" } else { "smtp" };
-        run(curl(at)
+        run(curl(endpoint)
             .args([
                 "--ssl-reqd",
-                &format!("{scheme}://localhost:{}", at.port(standard_port)),
+                &format!("{scheme}://localhost:{}", endpoint.port(standard_port)),
             ])
             .args([
                 "--user",
@@ -48,7 +48,7 @@ impl Submitter for Curl {
                 &address(to),
             ])
             .arg("--upload-file")
-            .arg(at.write("message", &format!("Subject: {subject}\r\n\r\nHello.\r\n"))))
+            .arg(endpoint.write("message", &format!("Subject: {subject}\r\n\r\nHello.\r\n"))))
     }
 }
 
@@ -56,13 +56,13 @@ impl Curl {
     /// Puts messages into INBOX over IMAP.
     #[must_use]
     pub fn append(to: &Endpoint, messages: &[OutgoingMessage]) -> Vec<DeliveryOutcome> {
-        let append = |errand: &OutgoingMessage| {
+        let append = |message: &OutgoingMessage| {
             let mut curl = curl(to);
             curl.arg(format!("imaps://localhost:{}/INBOX", to.port(993)))
-                .args(["--user", &credentials(errand.account)])
+                .args(["--user", &credentials(message.account)])
                 .arg("--upload-file")
-                .arg(&errand.file);
-            answer(errand, &mut curl)
+                .arg(&message.file);
+            delivery_outcome(message, &mut curl)
         };
         messages.iter().map(append).collect()
     }
@@ -92,7 +92,7 @@ fn credentials(account: u32) -> String {
     format!("{}:{PASSWORD}", address(account))
 }
 
-fn curl(at: &Endpoint) -> Command {
+fn curl(endpoint: &Endpoint) -> Command {
     let mut curl = Command::new("curl");
     // Ignore the configuration of the user who runs the test.
     curl.args([
@@ -104,7 +104,7 @@ fn curl(at: &Endpoint) -> Command {
         "300",
         "--cacert",
     ]);
-    curl.arg(&at.ca);
+    curl.arg(&endpoint.ca);
     curl
 }
 
@@ -119,10 +119,13 @@ fn retrieve(curl: &mut Command) -> Vec<u8> {
     output.stdout
 }
 
-fn answer(outgoing: &OutgoingMessage, curl: &mut Command) -> DeliveryOutcome {
+fn delivery_outcome(outgoing: &OutgoingMessage, curl: &mut Command) -> DeliveryOutcome {
     let output = run(curl);
     let is_accepted = output.status.success();
-    let is_refused = output.status.code().is_some_and(|code| REFUSED.contains(&code));
+    let is_refused = output
+        .status
+        .code()
+        .is_some_and(|code| REJECTION_EXIT_CODES.contains(&code));
     assert!(
         is_accepted || is_refused,
         "{curl:?}: {}\n{}",
@@ -138,8 +141,8 @@ fn answer(outgoing: &OutgoingMessage, curl: &mut Command) -> DeliveryOutcome {
 
 /// Returns the last reply before the one to QUIT or LOGOUT.
 fn reply(output: &Output) -> String {
-    let shown = text(&output.stderr);
-    let decides = |line: &&str| !line.starts_with("221 ") && !line.contains("LOGOUT") && !line.starts_with("* BYE");
-    let mut replies = shown.lines().filter_map(|line| line.strip_prefix("< "));
-    replies.rfind(decides).unwrap_or_default().trim_end().to_owned()
+    let transcript = text(&output.stderr);
+    let is_decisive = |line: &&str| !line.starts_with("221 ") && !line.contains("LOGOUT") && !line.starts_with("* BYE");
+    let mut replies = transcript.lines().filter_map(|line| line.strip_prefix("< "));
+    replies.rfind(is_decisive).unwrap_or_default().trim_end().to_owned()
 }

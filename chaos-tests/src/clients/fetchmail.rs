@@ -13,16 +13,16 @@ use crate::mail::crlf;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FetchMode {
     /// The mail stays on the server.
-    Keeping,
+    Keep,
     /// The mail is deleted from the server.
-    Deleting,
+    Delete,
 }
 
 /// A fetchmail setup for one account.
 pub struct Fetchmail {
     dir: PathBuf,
     account: u32,
-    fetching: FetchMode,
+    mode: FetchMode,
 }
 
 impl Fetchmail {
@@ -31,23 +31,23 @@ impl Fetchmail {
     /// # Panics
     /// When the directory cannot be written to.
     #[must_use]
-    pub fn new(dir: &Path, account: u32, fetching: FetchMode) -> Self {
+    pub fn new(dir: &Path, account: u32, mode: FetchMode) -> Self {
         fs::create_dir_all(dir.join("mail")).expect("a directory can be made");
         Self {
             dir: dir.to_owned(),
             account,
-            fetching,
+            mode,
         }
     }
 
-    fn configure(&self, at: &Endpoint) -> PathBuf {
-        let keep = match self.fetching {
-            FetchMode::Keeping => "keep",
+    fn configure(&self, endpoint: &Endpoint) -> PathBuf {
+        let keep = match self.mode {
+            FetchMode::Keep => "keep",
             // Also delete old messages whose deletion was undone by a broken connection.
-            FetchMode::Deleting => "nokeep flush",
+            FetchMode::Delete => "nokeep flush",
         };
-        let port = at.port(995);
-        let (user, ca, dir) = (address(self.account), at.ca.display(), self.dir.display());
+        let port = endpoint.port(995);
+        let (user, ca, dir) = (address(self.account), endpoint.ca.display(), self.dir.display());
         let script = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("clients/keep.sh");
         let text = format!(
             "set no bouncemail\nset no spambounce\nset invisible\n\
@@ -74,13 +74,13 @@ impl Fetchmail {
     /// # Panics
     /// When fetchmail is not installed.
     #[must_use]
-    pub fn start(&self, at: &Endpoint) -> Child {
+    pub fn start(&self, endpoint: &Endpoint) -> Child {
         let mut fetchmail = Command::new("fetchmail");
         fetchmail
             .env("FETCHMAILHOME", &self.dir)
             .arg("--nosyslog")
             .arg("--fetchmailrc")
-            .arg(self.configure(at));
+            .arg(self.configure(endpoint));
         fetchmail
             .arg("--idfile")
             .arg(self.dir.join("ids"))
@@ -97,8 +97,10 @@ impl Fetchmail {
 
     /// Runs fetchmail against a node to completion.
     #[must_use]
-    pub fn run(&self, at: &Endpoint) -> Output {
-        self.start(at).wait_with_output().expect("fetchmail can be waited for")
+    pub fn run(&self, endpoint: &Endpoint) -> Output {
+        self.start(endpoint)
+            .wait_with_output()
+            .expect("fetchmail can be waited for")
     }
 
     /// Pauses fetchmail once it has fetched `count` messages in total, until [`Self::resume`].

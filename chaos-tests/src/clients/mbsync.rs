@@ -28,7 +28,7 @@ pub struct LocalMessage {
 }
 
 /// Letters of flags in file names of a Maildir.
-const LETTERS: [(char, &str); 4] = [('D', "Draft"), ('F', "Flagged"), ('R', "Answered"), ('S', "Seen")];
+const FLAG_LETTERS: [(char, &str); 4] = [('D', "Draft"), ('F', "Flagged"), ('R', "Answered"), ('S', "Seen")];
 
 impl Mbsync {
     /// Creates an empty copy of an account in an existing directory.
@@ -46,10 +46,15 @@ impl Mbsync {
 
     /// Writes the configuration for one node. It disables pipelining, so that a kill interrupts the run with much left to do.
     /// mbsync's saved state does not depend on the configuration.
-    fn configure(&self, at: &Endpoint) -> PathBuf {
+    fn configure(&self, endpoint: &Endpoint) -> PathBuf {
         let maildir = self.maildir();
         fs::create_dir_all(&maildir).expect("a directory can be made");
-        let (user, port, ca, maildir) = (address(self.account), at.port(993), at.ca.display(), maildir.display());
+        let (user, port, ca, maildir) = (
+            address(self.account),
+            endpoint.port(993),
+            endpoint.ca.display(),
+            maildir.display(),
+        );
         let text = format!(
             "IMAPAccount account\nHost localhost\nPort {port}\nUser {user}\nPass {PASSWORD}\nSSLType IMAPS\n\
              SystemCertificates no\nCertificateFile {ca}\nTimeout 60\nPipelineDepth 1\n\n\
@@ -68,9 +73,9 @@ impl Mbsync {
     /// # Panics
     /// When mbsync is not installed.
     #[must_use]
-    pub fn start(&self, at: &Endpoint) -> Child {
+    pub fn start(&self, endpoint: &Endpoint) -> Child {
         let mut mbsync = Command::new("mbsync");
-        mbsync.arg("--config").arg(self.configure(at)).arg("all");
+        mbsync.arg("--config").arg(self.configure(endpoint)).arg("all");
         mbsync
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
@@ -80,8 +85,10 @@ impl Mbsync {
 
     /// Runs mbsync against a node to completion.
     #[must_use]
-    pub fn run(&self, at: &Endpoint) -> Output {
-        self.start(at).wait_with_output().expect("mbsync can be waited for")
+    pub fn run(&self, endpoint: &Endpoint) -> Output {
+        self.start(endpoint)
+            .wait_with_output()
+            .expect("mbsync can be waited for")
     }
 
     /// Returns all messages in the Maildir. No run may be changing it.
@@ -128,13 +135,14 @@ impl LocalMessage {
     ///
     /// # Panics
     /// When the message file is gone.
-    pub fn flag(&self, flags: &BTreeSet<String>) {
+    pub fn set_flags(&self, flags: &BTreeSet<String>) {
         let name = self.path.file_name().expect("a file").to_string_lossy().into_owned();
         let base = name.split_once(":2,").map_or(name.as_str(), |(base, _)| base);
-        let letters = LETTERS.iter().filter(|(_, flag)| flags.contains(*flag));
+        let letters = FLAG_LETTERS.iter().filter(|(_, flag)| flags.contains(*flag));
         let letters: String = letters.map(|(letter, _)| letter).collect();
         let mailbox = self.path.parent().and_then(Path::parent).expect("a mailbox");
-        fs::rename(&self.path, mailbox.join("cur").join(format!("{base}:2,{letters}"))).expect("the message file exists");
+        fs::rename(&self.path, mailbox.join("cur").join(format!("{base}:2,{letters}")))
+            .expect("the message file exists");
     }
 
     /// Removes the message file.
@@ -166,6 +174,6 @@ fn message_files(dir: &Path) -> Vec<PathBuf> {
 fn flags(path: &Path) -> BTreeSet<String> {
     let name = path.file_name().expect("a file").to_string_lossy();
     let letters = name.split_once(":2,").map_or("", |(_, letters)| letters);
-    let known = LETTERS.iter().filter(|(letter, _)| letters.contains(*letter));
-    known.map(|(_, flag)| (*flag).to_owned()).collect()
+    let present_flags = FLAG_LETTERS.iter().filter(|(letter, _)| letters.contains(*letter));
+    present_flags.map(|(_, flag)| (*flag).to_owned()).collect()
 }

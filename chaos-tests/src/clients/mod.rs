@@ -82,7 +82,7 @@ pub trait Sender: Sync {
 /// A program that authenticates and submits mail, configured with only the server, the address and the password.
 pub trait Submitter: Debug {
     /// Sends a message from one account to another, at port 465 or 587.
-    fn submit(&self, at: &Endpoint, standard_port: u16, accounts: (u32, u32), subject: &str) -> Output;
+    fn submit(&self, endpoint: &Endpoint, standard_port: u16, accounts: (u32, u32), subject: &str) -> Output;
 }
 
 /// The delivery protocol.

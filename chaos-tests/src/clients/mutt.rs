@@ -18,7 +18,7 @@ impl Mutt {
     /// # Panics
     /// When mutt outputs no messages.
     #[must_use]
-    pub fn read(self, at: &Endpoint, standard_port: u16, account: u32) -> String {
+    pub fn read(self, endpoint: &Endpoint, standard_port: u16, account: u32) -> String {
         let scheme = match standard_port {
             993 => "imaps",
             143 => "imap",
@@ -27,12 +27,16 @@ impl Mutt {
         };
         let keys = "<tag-pattern>~A<enter><tag-prefix><pipe-message>cat >piped<enter><exit>";
         configure(
-            at,
+            endpoint,
             &format!("set imap_pass={PASSWORD} pop_pass={PASSWORD} wait_key=no\npush '{keys}'"),
         );
         // Without this directory, mutt asks whether to create it.
-        fs::create_dir_all(at.dir.join("Mail")).expect("a directory can be made");
-        let url = format!("{scheme}://{}@localhost:{}/", address(account), at.port(standard_port));
+        fs::create_dir_all(endpoint.dir.join("Mail")).expect("a directory can be made");
+        let url = format!(
+            "{scheme}://{}@localhost:{}/",
+            address(account),
+            endpoint.port(standard_port)
+        );
         // mutt reads mail only on a terminal.
         let mut script = Command::new("timeout");
         script.args([
@@ -42,8 +46,11 @@ impl Mutt {
             &format!("{} -n -F muttrc -R -f {url}", self.0),
             "/dev/null",
         ]);
-        let output = run(script.current_dir(&at.dir).env("HOME", &at.dir).env("TERM", "vt100"));
-        let file = at.dir.join("piped");
+        let output = run(script
+            .current_dir(&endpoint.dir)
+            .env("HOME", &endpoint.dir)
+            .env("TERM", "vt100"));
+        let file = endpoint.dir.join("piped");
         let piped = fs::read(&file).unwrap_or_else(|_| panic!("{script:?}: {:?}", text(&output.stdout)));
         fs::remove_file(file).expect("the output file exists");
         text(&piped)
@@ -51,27 +58,27 @@ impl Mutt {
 }
 
 impl Submitter for Mutt {
-    fn submit(&self, at: &Endpoint, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
+    fn submit(&self, endpoint: &Endpoint, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
         let scheme = if standard_port == 465 { "smtps" } else { "smtp" };
-        let (user, port) = (address(from), at.port(standard_port));
+        let (user, port) = (address(from), endpoint.port(standard_port));
         configure(
-            at,
+            endpoint,
             &format!("set from={user} smtp_url={scheme}://{user}@localhost:{port} smtp_pass={PASSWORD}"),
         );
         let mut mutt = Command::new(self.0);
-        mutt.current_dir(&at.dir)
-            .env("HOME", &at.dir)
+        mutt.current_dir(&endpoint.dir)
+            .env("HOME", &endpoint.dir)
             .args(["-n", "-F", "muttrc"]);
         // neomutt refuses to send an empty message.
-        mutt.stdin(fs::File::open(at.write("body", "Hello.\n")).expect("the body file exists"));
+        mutt.stdin(fs::File::open(endpoint.write("body", "Hello.\n")).expect("the body file exists"));
         let output = mutt.args(["-s", subject, &address(to)]).output();
         output.unwrap_or_else(|error| panic!("{mutt:?}: {error}"))
     }
 }
 
-fn configure(at: &Endpoint, lines: &str) {
-    at.write(
+fn configure(endpoint: &Endpoint, lines: &str) {
+    endpoint.write(
         "muttrc",
-        &format!("set ssl_ca_certificates_file='{}'\n{lines}\n", at.ca.display()),
+        &format!("set ssl_ca_certificates_file='{}'\n{lines}\n", endpoint.ca.display()),
     );
 }

@@ -53,11 +53,11 @@ impl Sender for Python {
 }
 
 impl Submitter for Python {
-    fn submit(&self, at: &Endpoint, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
+    fn submit(&self, endpoint: &Endpoint, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
         let tls = if standard_port == 465 { "implicit" } else { "starttls" };
         run(script("submit.py")
-            .args([tls, &at.port(standard_port)])
-            .arg(&at.ca)
+            .args([tls, &endpoint.port(standard_port)])
+            .arg(&endpoint.ca)
             .args([PASSWORD, &address(from), &address(to), subject]))
     }
 }
@@ -80,9 +80,9 @@ impl Python {
     /// # Panics
     /// When MULTIAPPEND is not offered.
     #[must_use]
-    pub fn append_together(to: &Endpoint, account: u32, batches: &[Vec<PathBuf>]) -> Vec<(String, usize)> {
+    pub fn multiappend(to: &Endpoint, account: u32, batches: &[Vec<PathBuf>]) -> Vec<(String, usize)> {
         let steps: Vec<Value> = batches.iter().map(|files| json!(files)).collect();
-        let plan = plan("append_together.py", to, &steps);
+        let plan = write_script_input("append_together.py", to, &steps);
         let mut command = script("append_together.py");
         command
             .arg(to.port(993))
@@ -90,11 +90,11 @@ impl Python {
             .args([PASSWORD, &address(account)])
             .stdin(plan);
         let answer = |line: &Value| {
-            let asked = line[2].as_u64().and_then(|asked| asked.try_into().ok());
+            let requested = line[2].as_u64().and_then(|requested| requested.try_into().ok());
             let reply = format!("{} {}", string(&line[0]), string(&line[1]));
-            (reply, asked.expect("a number"))
+            (reply, requested.expect("a number"))
         };
-        lines(&mut command).iter().map(answer).collect()
+        json_lines(&mut command).iter().map(answer).collect()
     }
 
     /// Reads all mailboxes of the accounts over IMAP, in the order in which the server reports the messages. Does not change
@@ -118,15 +118,15 @@ impl Python {
     ///
     /// # Panics
     /// When an edit fails.
-    pub fn edit(at: &Endpoint, account: u32, edits: &[Value]) {
-        let plan = plan("edit.py", at, edits);
+    pub fn edit(endpoint: &Endpoint, account: u32, edits: &[Value]) {
+        let plan = write_script_input("edit.py", endpoint, edits);
         let mut command = script("edit.py");
         command
-            .arg(at.port(993))
-            .arg(&at.ca)
+            .arg(endpoint.port(993))
+            .arg(&endpoint.ca)
             .args([PASSWORD, &address(account)])
             .stdin(plan);
-        let answers = lines(&mut command);
+        let answers = json_lines(&mut command);
         assert_eq!(answers.len(), edits.len());
         for (edit, answer) in edits.iter().zip(&answers) {
             assert!(answer[0] == "OK", "{edit}: {answer}");
@@ -154,29 +154,29 @@ fn script(name: &str) -> Command {
 }
 
 /// Runs a script and returns the objects that it printed.
-fn lines(command: &mut Command) -> Vec<Value> {
-    let written = script_output(command);
+fn json_lines(command: &mut Command) -> Vec<Value> {
+    let stdout = script_output(command);
     let parse = |line| serde_json::from_str(line).unwrap_or_else(|error| panic!("{command:?}: {error}: {line}"));
-    written.lines().map(parse).collect()
+    stdout.lines().map(parse).collect()
 }
 
 /// Runs a script and returns its output.
 fn script_output(command: &mut Command) -> String {
     let output = command.output().unwrap_or_else(|error| panic!("{command:?}: {error}"));
-    let written = text(&output.stdout);
+    let stdout = text(&output.stdout);
     assert!(
         output.status.success(),
         "{command:?}: {}\n{}\nafter {:?}",
         output.status,
         text(&output.stderr),
-        written.lines().last()
+        stdout.lines().last()
     );
-    written
+    stdout
 }
 
 /// Writes a script's input, one value per line.
-fn plan(name: &str, at: &Endpoint, steps: &[Value]) -> File {
-    let path = at.dir.join(format!("{name}.plan"));
+fn write_script_input(name: &str, endpoint: &Endpoint, steps: &[Value]) -> File {
+    let path = endpoint.dir.join(format!("{name}.plan"));
     let text: String = steps.iter().map(|step| format!("{step}\n")).collect();
     fs::write(&path, text).expect("a file can be written");
     File::open(path).expect("the input file was just written")
@@ -186,16 +186,16 @@ fn send(
     name: &str,
     arguments: &[String],
     to: &Endpoint,
-    errands: &[OutgoingMessage],
+    messages: &[OutgoingMessage],
     answer: impl Fn(&Value) -> (bool, String),
 ) -> Vec<DeliveryOutcome> {
-    let line = |errand: &OutgoingMessage| {
-        let (from, to) = (errand.sender(), errand.recipient());
-        json!({"id": errand.id, "from": from, "to": to, "file": errand.file})
+    let line = |message: &OutgoingMessage| {
+        let (from, to) = (message.sender(), message.recipient());
+        json!({"id": message.id, "from": from, "to": to, "file": message.file})
     };
-    let errands: Vec<Value> = errands.iter().map(line).collect();
-    let plan = plan(name, to, &errands);
-    let answers = lines(script(name).args(arguments).stdin(plan));
+    let messages: Vec<Value> = messages.iter().map(line).collect();
+    let plan = write_script_input(name, to, &messages);
+    let answers = json_lines(script(name).args(arguments).stdin(plan));
     let answer = |line: &Value| {
         let (is_accepted, reply) = answer(line);
         DeliveryOutcome {
@@ -229,5 +229,5 @@ fn fetch(name: &str, id: &str, port: u16, from: &Endpoint, accounts: &[u32]) -> 
             bytes,
         }
     };
-    lines(&mut command).iter().map(message).collect()
+    json_lines(&mut command).iter().map(message).collect()
 }

@@ -13,7 +13,7 @@ use crate::mail::{as_smtp_carries, dot_stuffed};
 pub struct Swaks;
 
 /// The exit status of swaks when the message itself was rejected.
-const REFUSED: i32 = 26;
+const REJECTION_EXIT_CODE: i32 = 26;
 
 impl Sender for Swaks {
     fn name(&self) -> &'static str {
@@ -21,19 +21,19 @@ impl Sender for Swaks {
     }
 
     fn deliver(&self, to: &Endpoint, protocol: Protocol, messages: &[OutgoingMessage]) -> Vec<DeliveryOutcome> {
-        messages.iter().map(|errand| deliver(to, protocol, errand)).collect()
+        messages.iter().map(|message| deliver(to, protocol, message)).collect()
     }
 }
 
 impl Submitter for Swaks {
-    fn submit(&self, at: &Endpoint, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
+    fn submit(&self, endpoint: &Endpoint, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
         let tls = if standard_port == 465 {
             "--tls-on-connect"
         } else {
             "--tls"
         };
         run(Command::new("swaks")
-            .args(["--server", "127.0.0.1", "--port", &at.port(standard_port), tls])
+            .args(["--server", "127.0.0.1", "--port", &endpoint.port(standard_port), tls])
             .args(["--auth-user", &address(from), "--auth-password", PASSWORD])
             .args(["--from", &address(from), "--to", &address(to)])
             .args(["--header", &format!("Subject: {subject}")]))
@@ -72,27 +72,27 @@ fn deliver(to: &Endpoint, protocol: Protocol, outgoing: &OutgoingMessage) -> Del
     };
     let output = run(&mut swaks);
     let is_accepted = output.status.success();
-    let shown = text(&output.stdout);
+    let transcript = text(&output.stdout);
     assert!(
-        is_accepted || output.status.code() == Some(REFUSED),
-        "{swaks:?}: {}\n{shown}\n{}",
+        is_accepted || output.status.code() == Some(REJECTION_EXIT_CODE),
+        "{swaks:?}: {}\n{transcript}\n{}",
         output.status,
         text(&output.stderr)
     );
     DeliveryOutcome {
         id: outgoing.id,
         is_accepted,
-        reply: reply(&shown),
+        reply: reply(&transcript),
     }
 }
 
 /// Returns the last reply before the one to QUIT. swaks prefixes replies with a two-character arrow, one character longer when
 /// encrypted, and with stars for errors.
-fn reply(shown: &str) -> String {
+fn reply(transcript: &str) -> String {
     let reply = |line: &str| {
         let (arrow, reply) = line.split_at_checked(4)?;
         matches!(arrow, "<-  " | "<~  " | "<** " | "<~* ").then(|| reply.trim().to_owned())
     };
-    let mut replies = shown.lines().filter_map(reply);
+    let mut replies = transcript.lines().filter_map(reply);
     replies.rfind(|reply| !reply.starts_with("221 ")).unwrap_or_default()
 }

@@ -21,8 +21,8 @@ pub struct Count {
 pub struct Counts(BTreeMap<(Call, FileKind), Count>);
 
 impl Counts {
-    pub(super) fn record(&mut self, subject: &CallInfo, outcome: Result<u64, ()>) {
-        let count = self.0.entry((subject.call, subject.kind)).or_default();
+    pub(super) fn record(&mut self, call_info: &CallInfo, outcome: Result<u64, ()>) {
+        let count = self.0.entry((call_info.call, call_info.kind)).or_default();
         count.calls += 1;
         match outcome {
             Ok(bytes) => count.bytes += bytes,
@@ -40,7 +40,7 @@ impl Counts {
     #[must_use]
     pub fn of_call(&self, call: Call) -> Count {
         let mut sum = Count::default();
-        for (_, count) in self.0.iter().filter(|((of, _), _)| *of == call) {
+        for (_, count) in self.0.iter().filter(|((counted_call, _), _)| *counted_call == call) {
             sum.calls += count.calls;
             sum.failed += count.failed;
             sum.bytes += count.bytes;

@@ -18,12 +18,12 @@ use nix::fcntl::FallocateFlags;
 
 use super::listing::Entry;
 use super::names::Names;
-use super::unsynced::{Loss, LostData, Sync, Unsynced};
+use super::unsynced::{Loss, LostData, PendingSync, Unsynced};
 use super::unsynced_names::{Change, UnlinkedFile, UnsyncedNames};
 
 /// An open file, or a directory that is being listed.
 #[derive(Clone)]
-pub(super) enum Open {
+pub(super) enum OpenHandle {
     File {
         number: u64,
         file: Arc<File>,
@@ -37,17 +37,17 @@ pub(super) enum Open {
 /// The backing directory, with its open files and unsynced changes.
 pub(super) struct Disk {
     root: PathBuf,
-    graves: PathBuf,
-    last_grave: u64,
+    unlinked_dir: PathBuf,
+    last_unlinked_id: u64,
     names: Names,
-    open: HashMap<u64, Open>,
+    open_handles: HashMap<u64, OpenHandle>,
     last_handle: u64,
     unsynced: Unsynced,
     unsynced_names: UnsyncedNames,
 }
 
 /// The attributes to set on a file.
-pub(super) struct Settings {
+pub(super) struct AttributeChanges {
     pub(super) mode: Option<u32>,
     pub(super) len: Option<u64>,
     pub(super) accessed: Option<SystemTime>,
@@ -57,14 +57,14 @@ pub(super) struct Settings {
 impl Disk {
     /// Files are in `root`. `unlinked_dir` is an empty directory next to `root`, which holds unlinked files until their removal
     /// is durable.
-    pub(super) fn new(root: PathBuf, graves: PathBuf) -> Self {
+    pub(super) fn new(root: PathBuf, unlinked_dir: PathBuf) -> Self {
         Self {
             unsynced_names: UnsyncedNames::new(root.clone()),
             root,
-            graves,
-            last_grave: 0,
+            unlinked_dir,
+            last_unlinked_id: 0,
             names: Names::new(),
-            open: HashMap::new(),
+            open_handles: HashMap::new(),
             last_handle: 0,
             unsynced: Unsynced::default(),
         }
@@ -85,25 +85,28 @@ impl Disk {
         Ok(self.path(directory)?.join(name))
     }
 
-    pub(super) fn handle(&self, handle: u64) -> io::Result<Open> {
-        self.open.get(&handle).cloned().ok_or_else(|| Errno::EBADF.into())
+    pub(super) fn handle(&self, handle: u64) -> io::Result<OpenHandle> {
+        self.open_handles
+            .get(&handle)
+            .cloned()
+            .ok_or_else(|| Errno::EBADF.into())
     }
 
     fn file(&self, handle: u64) -> io::Result<(u64, Arc<File>)> {
-        match self.open.get(&handle) {
-            Some(Open::File { number, file, .. }) => Ok((*number, file.clone())),
+        match self.open_handles.get(&handle) {
+            Some(OpenHandle::File { number, file, .. }) => Ok((*number, file.clone())),
             _ => Err(Errno::EBADF.into()),
         }
     }
 
-    fn register_handle(&mut self, open: Open) -> u64 {
+    fn register_handle(&mut self, open: OpenHandle) -> u64 {
         self.last_handle += 1;
-        self.open.insert(self.last_handle, open);
+        self.open_handles.insert(self.last_handle, open);
         self.last_handle
     }
 
     pub(super) fn release(&mut self, handle: u64) {
-        self.open.remove(&handle);
+        self.open_handles.remove(&handle);
     }
 
     /// Attributes of a file by its path.
@@ -121,18 +124,18 @@ impl Disk {
         Ok(attributes(number, &metadata))
     }
 
-    fn unlinked_open_file(&self, wanted: u64) -> io::Result<Arc<File>> {
-        let of_number = |open: &Open| match open {
-            Open::File { number, file, .. } if *number == wanted => Some(file.clone()),
+    fn unlinked_open_file(&self, inode: u64) -> io::Result<Arc<File>> {
+        let of_number = |open: &OpenHandle| match open {
+            OpenHandle::File { number, file, .. } if *number == inode => Some(file.clone()),
             _ => None,
         };
-        self.open
+        self.open_handles
             .values()
             .find_map(of_number)
             .ok_or_else(|| Errno::ESTALE.into())
     }
 
-    pub(super) fn set(&mut self, number: u64, settings: &Settings) -> io::Result<FileAttr> {
+    pub(super) fn set_attributes(&mut self, number: u64, settings: &AttributeChanges) -> io::Result<FileAttr> {
         let file = match self.names.path(number) {
             Some(path) if self.root.join(path).is_dir() => Arc::new(File::open(self.root.join(path))?),
             Some(path) => {
@@ -167,13 +170,13 @@ impl Disk {
             .write(for_writing)
             .open(self.root.join(&path))?;
         let file = Arc::new(file);
-        Ok(self.register_handle(Open::File { number, file, path }))
+        Ok(self.register_handle(OpenHandle::File { number, file, path }))
     }
 
     /// Opens a file, creating it if necessary.
     pub(super) fn create(&mut self, path: PathBuf, mode: u32, is_exclusive: bool) -> io::Result<(FileAttr, u64)> {
-        let full = self.root.join(&path);
-        let is_new = !full.exists();
+        let backing_path = self.root.join(&path);
+        let is_new = !backing_path.exists();
         let file = OpenOptions::new()
             .read(true)
             .write(true)
@@ -181,13 +184,16 @@ impl Disk {
             .create_new(is_exclusive)
             .truncate(false)
             .mode(mode)
-            .open(full)?;
+            .open(backing_path)?;
         if is_new {
             self.unsynced_names.record(Change::Created { path: path.clone() });
         }
         let attributes = self.look_up(&path)?;
         let (number, file) = (attributes.ino.0, Arc::new(file));
-        Ok((attributes, self.register_handle(Open::File { number, file, path })))
+        Ok((
+            attributes,
+            self.register_handle(OpenHandle::File { number, file, path }),
+        ))
     }
 
     pub(super) fn make_directory(&mut self, path: &Path, mode: u32) -> io::Result<FileAttr> {
@@ -216,17 +222,17 @@ impl Disk {
 
     /// Moves a file aside until its removal is durable.
     fn set_aside(&mut self, path: &Path) -> io::Result<UnlinkedFile> {
-        self.last_grave += 1;
-        let at = self.graves.join(self.last_grave.to_string());
-        fs::rename(self.root.join(path), &at)?;
+        self.last_unlinked_id += 1;
+        let aside_path = self.unlinked_dir.join(self.last_unlinked_id.to_string());
+        fs::rename(self.root.join(path), &aside_path)?;
         let number = self.names.number(path);
-        Ok(UnlinkedFile { at, number })
+        Ok(UnlinkedFile { aside_path, number })
     }
 
     /// Drops the unsynced changes of deleted inodes. An inode that still has another name, or is open, keeps its unsynced
     /// changes.
-    fn forget(&mut self, gone: Vec<u64>) {
-        for number in gone {
+    fn forget_deleted_inodes(&mut self, deleted_inodes: Vec<u64>) {
+        for number in deleted_inodes {
             if self.names.path(number).is_none() && self.unlinked_open_file(number).is_err() {
                 self.unsynced.forget(number);
             }
@@ -234,10 +240,10 @@ impl Disk {
     }
 
     pub(super) fn remove(&mut self, path: &Path) -> io::Result<()> {
-        let grave = self.set_aside(path)?;
+        let unlinked = self.set_aside(path)?;
         let path = path.to_owned();
         self.names.removed(&path);
-        self.unsynced_names.record(Change::Removed { path, grave });
+        self.unsynced_names.record(Change::Removed { path, unlinked });
         Ok(())
     }
 
@@ -253,17 +259,17 @@ impl Disk {
         let (full_from, full_to) = (self.root.join(from), self.root.join(to));
         if fs::symlink_metadata(&full_from)?.is_dir() {
             fs::rename(full_from, full_to)?;
-            let gone = self.unsynced_names.make_all_durable();
-            self.forget(gone);
+            let deleted_inodes = self.unsynced_names.make_all_durable();
+            self.forget_deleted_inodes(deleted_inodes);
         } else if from != to {
-            let grave = match fs::symlink_metadata(&full_to) {
+            let unlinked = match fs::symlink_metadata(&full_to) {
                 Ok(metadata) if metadata.is_dir() => return Err(Errno::EISDIR.into()),
                 Ok(_) => Some(self.set_aside(to)?),
                 Err(_) => None,
             };
             fs::rename(full_from, full_to)?;
             let (from, to) = (from.to_owned(), to.to_owned());
-            self.unsynced_names.record(Change::Renamed { from, to, grave });
+            self.unsynced_names.record(Change::Renamed { from, to, unlinked });
         }
         self.names.renamed(from, to);
         Ok(())
@@ -288,13 +294,13 @@ impl Disk {
     }
 
     /// The first half of a sync. The caller must sync the file between the halves, without holding this lock.
-    pub(super) fn begin_sync(&mut self, handle: u64) -> io::Result<(Arc<File>, Sync)> {
+    pub(super) fn begin_sync(&mut self, handle: u64) -> io::Result<(Arc<File>, PendingSync)> {
         let (number, file) = self.file(handle)?;
         Ok((file, self.unsynced.begin_sync(number)))
     }
 
     /// The second half of a sync.
-    pub(super) fn end_sync(&mut self, sync: &Sync) {
+    pub(super) fn end_sync(&mut self, sync: &PendingSync) {
         self.unsynced.end_sync(sync);
     }
 
@@ -302,26 +308,26 @@ impl Disk {
     pub(super) fn sync_directory(&mut self, number: u64) -> io::Result<()> {
         let path = self.path(number)?;
         File::open(self.root.join(&path))?.sync_all()?;
-        let gone = self.unsynced_names.record_sync(&path);
-        self.forget(gone);
+        let deleted_inodes = self.unsynced_names.record_sync(&path);
+        self.forget_deleted_inodes(deleted_inodes);
         Ok(())
     }
 
     /// Begins to list a directory.
     pub(super) fn open_directory(&mut self) -> u64 {
         let entries = Arc::default();
-        self.register_handle(Open::Directory { entries })
+        self.register_handle(OpenHandle::Directory { entries })
     }
 
     /// Returns the current entries of a directory.
     pub(super) fn list(&mut self, number: u64) -> io::Result<Vec<Entry>> {
         let path = self.path(number)?;
-        let own = |name: &str| Entry {
+        let dot_entry = |name: &str| Entry {
             number,
             file_type: FileType::Directory,
             name: name.into(),
         };
-        let mut entries = vec![own("."), own("..")];
+        let mut entries = vec![dot_entry("."), dot_entry("..")];
         for entry in fs::read_dir(self.root.join(&path))? {
             let entry = entry?;
             entries.push(Entry {
@@ -336,10 +342,10 @@ impl Disk {
     /// Stores the listing that a handle iterates over from now on.
     pub(super) fn store_listing(&mut self, handle: u64, entries: Vec<Entry>) -> Arc<Vec<Entry>> {
         let entries = Arc::new(entries);
-        let open = Open::Directory {
+        let open = OpenHandle::Directory {
             entries: entries.clone(),
         };
-        self.open.insert(handle, open);
+        self.open_handles.insert(handle, open);
         entries
     }
 
@@ -347,7 +353,7 @@ impl Disk {
     pub(super) fn forget_all(&mut self) {
         self.unsynced_names.make_all_durable();
         self.unsynced = Unsynced::default();
-        self.open.clear();
+        self.open_handles.clear();
         self.names.forget_all();
     }
 

@@ -26,14 +26,14 @@ pub enum Fault {
         /// The affected calls.
         calls: Calls,
         /// The duration from the injection on; `None` means forever.
-        lasting: Option<Duration>,
+        duration: Option<Duration>,
     },
     /// Each call takes longer.
     Slow {
         /// The affected calls.
         calls: Calls,
         /// The added delay.
-        by: Duration,
+        delay: Duration,
     },
     /// Directory listings are wrong.
     Listings(Listing),

@@ -12,12 +12,12 @@ use rand::{Rng, RngExt, SeedableRng};
 
 use super::call::{Call, CallInfo};
 use super::fault::{Fault, FaultId, Links, Listing};
-use super::once::Trace;
+use super::single_fault::Trace;
 
-struct Active {
+struct ActiveFault {
     id: FaultId,
     fault: Fault,
-    since: Instant,
+    injected_at: Instant,
 }
 
 /// The active faults of a mount.
@@ -25,7 +25,7 @@ pub(super) struct Faults {
     seed: u64,
     rng: StdRng,
     last_id: u64,
-    active: Vec<Active>,
+    active: Vec<ActiveFault>,
     /// Present while calls are traced.
     pub(super) trace: Option<Trace>,
 }
@@ -34,8 +34,8 @@ pub(super) struct Faults {
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Decision {
     /// The call is performed, possibly with corruption.
-    Done(Corruption),
-    Fails(Errno),
+    Perform(Corruption),
+    Fail(Errno),
     /// The call waits until the given time, or until the fault is ended.
     Waits(Wait),
 }
@@ -51,7 +51,7 @@ pub(super) struct Corruption {
     /// The listing fault and its seed.
     pub(super) listing: Option<(Listing, u64)>,
     pub(super) is_full: bool,
-    pub(super) is_lie: bool,
+    pub(super) skips_sync: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,7 +75,11 @@ impl Faults {
         self.last_id += 1;
         let id = FaultId(self.last_id);
         let since = now;
-        self.active.push(Active { id, fault, since });
+        self.active.push(ActiveFault {
+            id,
+            fault,
+            injected_at: since,
+        });
         id
     }
 
@@ -92,36 +96,39 @@ impl Faults {
     }
 
     /// Decides on a call that has already waited for the faults in `waited`.
-    pub(super) fn decide(&mut self, subject: &CallInfo, now: Instant, waited: &[FaultId]) -> Decision {
-        if let Some(ruling) = self.trace.as_mut().and_then(|trace| trace.decide(subject)) {
-            return ruling;
+    pub(super) fn decide(&mut self, call_info: &CallInfo, now: Instant, waited: &[FaultId]) -> Decision {
+        if let Some(decision) = self.trace.as_mut().and_then(|trace| trace.decide(call_info)) {
+            return decision;
         }
         let Self { seed, rng, active, .. } = self;
         let mut waits = active.iter().filter(|active| !waited.contains(&active.id));
-        if let Some(wait) = waits.find_map(|active| active.wait(subject, now)) {
+        if let Some(wait) = waits.find_map(|active| active.wait(call_info, now)) {
             return Decision::Waits(wait);
         }
-        if let Some(errno) = active.iter().find_map(|active| active.errno(subject, now, *seed)) {
-            return Decision::Fails(errno);
+        if let Some(errno) = active.iter().find_map(|active| active.errno(call_info, now, *seed)) {
+            return Decision::Fail(errno);
         }
-        let mut twist = Corruption::default();
+        let mut corruption = Corruption::default();
         for active in active {
-            active.fault.add_corruption(subject, rng, &mut twist);
+            active.fault.add_corruption(call_info, rng, &mut corruption);
         }
-        Decision::Done(twist)
+        Decision::Perform(corruption)
     }
 }
 
-impl Active {
-    fn wait(&self, subject: &CallInfo, now: Instant) -> Option<Wait> {
+impl ActiveFault {
+    fn wait(&self, call_info: &CallInfo, now: Instant) -> Option<Wait> {
         let fault = self.id;
         match self.fault {
-            Fault::Hang { calls, lasting } if calls.include(subject.call) => {
-                let until = lasting.map(|lasting| self.since + lasting);
+            Fault::Hang {
+                calls,
+                duration: lasting,
+            } if calls.include(call_info.call) => {
+                let until = lasting.map(|lasting| self.injected_at + lasting);
                 let is_over = until.is_some_and(|until| until <= now);
                 (!is_over).then_some(Wait { fault, until })
             }
-            Fault::Slow { calls, by } if calls.include(subject.call) => {
+            Fault::Slow { calls, delay: by } if calls.include(call_info.call) => {
                 let until = Some(now + by);
                 Some(Wait { fault, until })
             }
@@ -129,19 +136,19 @@ impl Active {
         }
     }
 
-    fn errno(&self, subject: &CallInfo, now: Instant, seed: u64) -> Option<Errno> {
-        let call = subject.call;
+    fn errno(&self, call_info: &CallInfo, now: Instant, seed: u64) -> Option<Errno> {
+        let call = call_info.call;
         match self.fault {
             Fault::LinkCut(error) => Some(error.errno()),
             Fault::Flapping { up, down, error } => {
-                is_down(now.duration_since(self.since), up, down).then(|| error.errno())
+                is_down(now.duration_since(self.injected_at), up, down).then(|| error.errno())
             }
             Fault::Missing { one_in } => {
-                let is_hidden = call == Call::Lookup && is_hidden(&subject.path, one_in, seed);
+                let is_hidden = call == Call::Lookup && is_hidden(&call_info.path, one_in, seed);
                 is_hidden.then_some(Errno::ENOENT)
             }
-            Fault::NoLinks(Links::Any) => subject.link.map(|_| Errno::EPERM),
-            Fault::NoLinks(links) => (subject.link == Some(links)).then_some(Errno::EPERM),
+            Fault::NoLinks(Links::Any) => call_info.link.map(|_| Errno::EPERM),
+            Fault::NoLinks(links) => (call_info.link == Some(links)).then_some(Errno::EPERM),
             Fault::Full => call.consumes_space().then_some(Errno::ENOSPC),
             Fault::ReadOnly => call.is_mutating().then_some(Errno::EROFS),
             Fault::NoPermission => call.is_by_name().then_some(Errno::EACCES),
@@ -151,18 +158,18 @@ impl Active {
 }
 
 impl Fault {
-    fn add_corruption(self, subject: &CallInfo, rng: &mut StdRng, corruption: &mut Corruption) {
-        match (self, subject.call) {
+    fn add_corruption(self, call_info: &CallInfo, rng: &mut StdRng, corruption: &mut Corruption) {
+        match (self, call_info.call) {
             (Self::FlippedReads { files, one_in }, Call::Read)
             | (Self::FlippedWrites { files, one_in }, Call::Write)
-                if files.include(subject.kind) && happens(rng, one_in) =>
+                if files.include(call_info.kind) && happens(rng, one_in) =>
             {
                 corruption.flip = Some(rng.next_u64());
             }
             (Self::ShortReads { one_in }, Call::Read) if happens(rng, one_in) => corruption.is_short = true,
             (Self::Listings(listing), Call::List) => corruption.listing = Some((listing, rng.next_u64())),
             (Self::Full, Call::Space) => corruption.is_full = true,
-            (Self::LyingSyncs, Call::Sync) => corruption.is_lie = true,
+            (Self::LyingSyncs, Call::Sync) => corruption.skips_sync = true,
             _ => {}
         }
     }
@@ -191,14 +198,14 @@ mod tests {
     use super::super::file_kind::FileKind;
     use super::*;
 
-    fn subject(call: Call, path: &str) -> CallInfo {
+    fn call_info(call: Call, path: &str) -> CallInfo {
         CallInfo::new(call, PathBuf::from(path))
     }
 
     fn decision_for(fault: Fault, after: Duration, call: Call, path: &str) -> Decision {
         let (mut faults, begin) = (Faults::new(1), Instant::now());
         faults.inject(fault, begin);
-        faults.decide(&subject(call, path), begin + after, &[])
+        faults.decide(&call_info(call, path), begin + after, &[])
     }
 
     const SECOND: Duration = Duration::from_secs(1);
@@ -211,8 +218,8 @@ mod tests {
             error: LinkError::Io,
         };
         for (seconds, is_up) in [(0, true), (1, false), (2, false), (3, true), (4, false)] {
-            let ruling = decision_for(flapping, SECOND * seconds, Call::Read, "x");
-            assert_eq!(ruling != Decision::Fails(Errno::EIO), is_up, "{seconds} s");
+            let decision = decision_for(flapping, SECOND * seconds, Call::Read, "x");
+            assert_eq!(decision != Decision::Fail(Errno::EIO), is_up, "{seconds} s");
         }
     }
 
@@ -220,7 +227,7 @@ mod tests {
     fn hang_expires_and_affects_only_selected_calls() {
         let hang = |lasting| Fault::Hang {
             calls: Calls::Syncs,
-            lasting,
+            duration: lasting,
         };
         let waits = |fault, after, call| matches!(decision_for(fault, after, call, "x"), Decision::Waits(_));
         assert!(waits(hang(None), SECOND * 999, Call::Sync) && !waits(hang(None), SECOND, Call::Write));
@@ -231,22 +238,27 @@ mod tests {
     fn a_call_is_slowed_down_once() {
         let (mut faults, now) = (Faults::new(1), Instant::now());
         let calls = Calls::All;
-        let id = faults.inject(Fault::Slow { calls, by: SECOND }, now);
-        let read = subject(Call::Read, "x");
+        let id = faults.inject(Fault::Slow { calls, delay: SECOND }, now);
+        let read = call_info(Call::Read, "x");
         let wait = Wait {
             fault: id,
             until: Some(now + SECOND),
         };
         assert_eq!(faults.decide(&read, now, &[]), Decision::Waits(wait));
-        assert_eq!(faults.decide(&read, now, &[id]), Decision::Done(Corruption::default()));
+        assert_eq!(
+            faults.decide(&read, now, &[id]),
+            Decision::Perform(Corruption::default())
+        );
     }
 
     #[test]
     fn missing_fault_hides_a_stable_subset_of_names() {
         let missing = Fault::Missing { one_in: 2 };
         let hidden = || -> Vec<bool> {
-            let judge = |n: u32| decision_for(missing, SECOND, Call::Lookup, &format!("{n}.sst"));
-            (0..40).map(|n| judge(n) == Decision::Fails(Errno::ENOENT)).collect()
+            let decide_lookup = |n: u32| decision_for(missing, SECOND, Call::Lookup, &format!("{n}.sst"));
+            (0..40)
+                .map(|n| decide_lookup(n) == Decision::Fail(Errno::ENOENT))
+                .collect()
         };
         assert_eq!(hidden(), hidden());
         assert!(hidden().contains(&true) && hidden().contains(&false));
@@ -258,8 +270,8 @@ mod tests {
         let files = Files::Of(FileKind::Sst);
         faults.inject(Fault::FlippedReads { files, one_in: 4 }, now);
         let mut flips = |path: &str, call: Call| {
-            let judge = |_: &u32| matches!(faults.decide(&subject(call, path), now, &[]), Decision::Done(t) if t.flip.is_some());
-            (0..400).filter(judge).count()
+            let is_flipped = |_: &u32| matches!(faults.decide(&call_info(call, path), now, &[]), Decision::Perform(t) if t.flip.is_some());
+            (0..400).filter(is_flipped).count()
         };
         assert!((50..150).contains(&flips("1.sst", Call::Read)));
         assert_eq!(flips("1.log", Call::Read) + flips("1.sst", Call::Write), 0);

@@ -8,21 +8,21 @@ use std::path::PathBuf;
 
 use nix::mount::{MntFlags, umount2};
 
-const NAME: &str = "holdfast-fault-fs";
+const SOURCE_PREFIX: &str = "holdfast-fault-fs";
 
 /// Returns the source name of this process's mounts in the mount table.
 pub(super) fn source() -> String {
     let process = std::process::id();
-    let began = process_start_time(process).unwrap_or_default();
-    format!("{NAME}:{process}:{began}")
+    let start_time = process_start_time(process).unwrap_or_default();
+    format!("{SOURCE_PREFIX}:{process}:{start_time}")
 }
 
 /// Unmounts the mounts of dead processes. Nothing serves them, so nothing is lost.
 pub(super) fn unmount() {
     let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
-    for place in mounts.lines().filter_map(stale_mount_point) {
+    for mount_point in mounts.lines().filter_map(stale_mount_point) {
         // Another process may have done so meanwhile.
-        let _ = umount2(&place, MntFlags::MNT_FORCE | MntFlags::MNT_DETACH);
+        let _ = umount2(&mount_point, MntFlags::MNT_FORCE | MntFlags::MNT_DETACH);
     }
 }
 
@@ -30,12 +30,12 @@ pub(super) fn unmount() {
 fn stale_mount_point(line: &str) -> Option<PathBuf> {
     let (before, after) = line.split_once(" - ")?;
     let source = after.split_whitespace().nth(1)?;
-    let mut parts = source.strip_prefix(NAME)?.strip_prefix(':')?.split(':');
+    let mut parts = source.strip_prefix(SOURCE_PREFIX)?.strip_prefix(':')?.split(':');
     let process: u32 = parts.next()?.parse().ok()?;
-    let began_then = parts.next()?;
-    let is_there = process_start_time(process).is_some_and(|now| now == began_then);
-    let place = before.split_whitespace().nth(4)?.replace("\\040", " ");
-    (!is_there).then(|| PathBuf::from(place))
+    let recorded_start_time = parts.next()?;
+    let is_alive = process_start_time(process).is_some_and(|now| now == recorded_start_time);
+    let mount_point = before.split_whitespace().nth(4)?.replace("\\040", " ");
+    (!is_alive).then(|| PathBuf::from(mount_point))
 }
 
 /// Returns a process's start time in ticks since boot, or `None` if it does not exist.
@@ -63,19 +63,32 @@ mod tests {
         let line = |source: &str| format!("83 31 0:45 / /tmp/a\\040b rw,nosuid - fuse {source} rw,user_id=0");
         assert_eq!(stale_mount_point(&line(&source())), None);
         assert_eq!(stale_mount_point(&line("sshfs")), None);
-        let place = Some(PathBuf::from("/tmp/a b"));
-        let own = std::process::id();
+        let mount_point = Some(PathBuf::from("/tmp/a b"));
+        let own_pid = std::process::id();
         // The same PID, reused by another process.
-        assert_eq!(stale_mount_point(&line(&format!("{NAME}:{own}:1"))), place);
-        assert_eq!(stale_mount_point(&line(&format!("{NAME}:4194305:1"))), place);
+        assert_eq!(
+            stale_mount_point(&line(&format!("{SOURCE_PREFIX}:{own_pid}:1"))),
+            mount_point
+        );
+        assert_eq!(
+            stale_mount_point(&line(&format!("{SOURCE_PREFIX}:4194305:1"))),
+            mount_point
+        );
     }
     /// Simulates the mount of a killed process: it remains, and nothing serves it.
-    fn create_stale_mount(at: &Path) {
+    fn create_stale_mount(mount_point: &Path) {
         let device = File::options().read(true).write(true).open("/dev/fuse").unwrap();
-        let source = format!("{NAME}:4194305:1");
+        let source = format!("{SOURCE_PREFIX}:4194305:1");
         let options = format!("fd={},rootmode=40000,user_id=0,group_id=0", device.as_raw_fd());
         let none = MsFlags::empty();
-        mount(Some(source.as_str()), at, Some("fuse"), none, Some(options.as_str())).unwrap();
+        mount(
+            Some(source.as_str()),
+            mount_point,
+            Some("fuse"),
+            none,
+            Some(options.as_str()),
+        )
+        .unwrap();
     }
 
     #[test]

@@ -18,23 +18,23 @@ pub(super) struct Entry {
 }
 
 /// Returns the corrupted form of a listing.
-pub(super) fn damaged(entries: Vec<Entry>, listing: Listing, seed: u64) -> Vec<Entry> {
-    let is_own = |entry: &Entry| entry.name == "." || entry.name == "..";
+pub(super) fn corrupt_listing(entries: Vec<Entry>, listing: Listing, seed: u64) -> Vec<Entry> {
+    let is_dot_entry = |entry: &Entry| entry.name == "." || entry.name == "..";
     match listing {
-        Listing::Empty => entries.into_iter().filter(is_own).collect(),
-        Listing::Without(place) => {
-            let (mut own, mut others): (Vec<_>, Vec<_>) = entries.into_iter().partition(is_own);
+        Listing::Empty => entries.into_iter().filter(is_dot_entry).collect(),
+        Listing::Without(index) => {
+            let (mut dot_entries, mut others): (Vec<_>, Vec<_>) = entries.into_iter().partition(is_dot_entry);
             others.sort_by(|one, other| one.name.cmp(&other.name));
-            if let Some(place) = place.checked_rem(others.len()) {
-                others.remove(place);
+            if let Some(index) = index.checked_rem(others.len()) {
+                others.remove(index);
             }
-            own.append(&mut others);
-            own
+            dot_entries.append(&mut others);
+            dot_entries
         }
         Listing::Garbled => {
             let mut rng = StdRng::seed_from_u64(seed);
             let garble = |mut entry: Entry| {
-                if !is_own(&entry) {
+                if !is_dot_entry(&entry) {
                     entry.name = garbled(&entry.name, &mut rng);
                 }
                 entry
@@ -49,9 +49,9 @@ fn garbled(name: &OsStr, rng: &mut StdRng) -> OsString {
     let mut bytes = name.as_bytes().to_vec();
     let first = rng.random_range(0..2_usize.min(bytes.len()));
     for byte in bytes.iter_mut().skip(first).step_by(2) {
-        let wrong = *byte ^ (1 << rng.random_range(0..7));
-        if !matches!(wrong, 0 | b'/') {
-            *byte = wrong;
+        let flipped = *byte ^ (1 << rng.random_range(0..7));
+        if !matches!(flipped, 0 | b'/') {
+            *byte = flipped;
         }
     }
     OsStr::from_bytes(&bytes).to_owned()

@@ -13,7 +13,6 @@
 //!
 //! Must not know: what a shelf is, beyond the names of its files.
 
-mod answer;
 mod call;
 mod counts;
 mod disk;
@@ -25,9 +24,10 @@ pub mod limits;
 mod listing;
 mod mount;
 mod names;
-mod once;
+mod reply;
 mod rot;
 mod server;
+mod single_fault;
 mod unsynced;
 mod unsynced_names;
 
@@ -36,6 +36,6 @@ pub use counts::{Count, Counts};
 pub use fault::{Calls, Fault, FaultId, Files, LinkError, Links, Listing};
 pub use file_kind::FileKind;
 pub use mount::{Mount, SKIP_FUSE_ENV, may_mount};
-pub use once::{CallFault, TracedCall};
 pub use rot::FlippedBit;
+pub use single_fault::{CallFault, TracedCall};
 pub use unsynced::{Loss, LostData};

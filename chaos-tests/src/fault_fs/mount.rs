@@ -19,9 +19,9 @@ use super::fault::{Fault, FaultId, Files};
 use super::faults::Faults;
 use super::leftovers;
 use super::limits::THREADS;
-use super::once::{CallFault, Trace, TracedCall};
 use super::rot::{self, FlippedBit};
 use super::server::{Server, Shared};
+use super::single_fault::{CallFault, Trace, TracedCall};
 use super::unsynced::{Loss, LostData};
 
 /// Set this environment variable on a machine without FUSE to skip the tests that need it.
@@ -33,14 +33,14 @@ pub const SKIP_FUSE_ENV: &str = "HOLDFAST_WITHOUT_FUSE";
 /// When mounting is not possible and [`SKIP_FUSE_ENV`] is not set.
 #[must_use]
 pub fn may_mount() -> bool {
-    let try_it = || {
+    let try_mount = || {
         let dir = tempfile::tempdir()?;
-        let at = dir.path().join("mounted");
-        fs::create_dir(&at)?;
-        Mount::new(&dir.path().join("behind"), &at, 0).map(drop)
+        let mount_point = dir.path().join("mounted");
+        fs::create_dir(&mount_point)?;
+        Mount::new(&dir.path().join("behind"), &mount_point, 0).map(drop)
     };
-    let tried = OpenOptions::new().read(true).write(true).open("/dev/fuse").map(drop);
-    let Err(reason) = tried.and_then(|()| try_it()) else {
+    let device_opened = OpenOptions::new().read(true).write(true).open("/dev/fuse").map(drop);
+    let Err(reason) = device_opened.and_then(|()| try_mount()) else {
         return true;
     };
     assert!(
@@ -54,13 +54,13 @@ pub fn may_mount() -> bool {
 
 /// A mounted fault-injecting file system. Dropping it unmounts it, and blocked calls then fail.
 pub struct Mount {
-    at: PathBuf,
-    files: PathBuf,
+    mount_point: PathBuf,
+    backing_dir: PathBuf,
     shared: Arc<Shared>,
     /// `None` while it is not mounted.
     session: Option<BackgroundSession>,
     /// Keeps the mount busy, so that an abort does not unmount it.
-    user: Option<File>,
+    busy_handle: Option<File>,
 }
 
 impl Mount {
@@ -68,22 +68,25 @@ impl Mount {
     ///
     /// # Errors
     /// When directories cannot be created, or the mount is not permitted.
-    pub fn new(behind: &Path, at: &Path, seed: u64) -> io::Result<Self> {
+    pub fn new(storage_dir: &Path, mount_point: &Path, seed: u64) -> io::Result<Self> {
         // Other users can mount through a helper program, but could neither abort nor unmount.
         if !Uid::effective().is_root() {
-            return Err(io::Error::new(io::ErrorKind::PermissionDenied, "mounting requires root"));
+            return Err(io::Error::new(
+                io::ErrorKind::PermissionDenied,
+                "mounting requires root",
+            ));
         }
         leftovers::unmount();
-        let (files, graves) = (behind.join("files"), behind.join("graves"));
+        let (files, unlinked_dir) = (storage_dir.join("files"), storage_dir.join("graves"));
         fs::create_dir_all(&files)?;
-        fs::create_dir_all(&graves)?;
-        let shared = Shared::new(Disk::new(files.clone(), graves), Faults::new(seed));
+        fs::create_dir_all(&unlinked_dir)?;
+        let shared = Shared::new(Disk::new(files.clone(), unlinked_dir), Faults::new(seed));
         let mut mount = Self {
-            at: at.to_owned(),
-            files,
+            mount_point: mount_point.to_owned(),
+            backing_dir: files,
             shared: Arc::new(shared),
             session: None,
-            user: None,
+            busy_handle: None,
         };
         mount.remount()?;
         Ok(mount)
@@ -91,15 +94,15 @@ impl Mount {
 
     /// Returns the mount point.
     #[must_use]
-    pub fn at(&self) -> &Path {
-        &self.at
+    pub fn mount_point(&self) -> &Path {
+        &self.mount_point
     }
 
     /// Returns the backing directory, which bypasses all faults. The serving process must read files here, not below the mount
     /// point.
     #[must_use]
-    pub fn files(&self) -> &Path {
-        &self.files
+    pub fn backing_dir(&self) -> &Path {
+        &self.backing_dir
     }
 
     /// Injects a fault in addition to the active ones.
@@ -133,12 +136,12 @@ impl Mount {
             .shared
             .update_gate(|gate| gate.faults.trace.take())
             .unwrap_or_default();
-        (trace.calls, trace.has_struck)
+        (trace.calls, trace.is_triggered)
     }
 
     /// Drops all state about the files, so that a test can replace them in the backing directory. No process may have any of the
     /// files open.
-    pub fn forget(&self) {
+    pub fn forget_files(&self) {
         self.shared.disk().forget_all();
     }
 
@@ -150,7 +153,7 @@ impl Mount {
     /// Returns the number of blocked calls.
     #[must_use]
     pub fn blocked_calls(&self) -> usize {
-        self.shared.update_gate(|gate| gate.waiting)
+        self.shared.update_gate(|gate| gate.blocked_calls)
     }
 
     /// Flips one bit in each of up to `count` files of a kind, in the files themselves.
@@ -158,7 +161,7 @@ impl Mount {
     /// # Errors
     /// I/O errors from the backing directory.
     pub fn rot(&self, files: Files, count: usize, seed: u64) -> io::Result<Vec<FlippedBit>> {
-        rot::rot(&self.files, files, count, seed)
+        rot::rot(&self.backing_dir, files, count, seed)
     }
 
     /// Discards what is not durable. No process may have files open below the mount point.
@@ -182,7 +185,7 @@ impl Mount {
     /// Errors from the operating system.
     pub fn abort(&self) -> io::Result<()> {
         // A forced unmount first aborts the connection, and then fails because the mount is busy.
-        let outcome = umount2(&self.at, MntFlags::MNT_FORCE);
+        let outcome = umount2(&self.mount_point, MntFlags::MNT_FORCE);
         self.fail_blocked_calls();
         match outcome {
             Err(Errno::EBUSY) => Ok(()),
@@ -203,20 +206,24 @@ impl Mount {
             MountOption::NoAtime,
         ];
         config.n_threads = Some(THREADS);
-        self.session = Some(fuser::spawn_mount(Server(self.shared.clone()), &self.at, &config)?);
-        let user = OpenOptions::new()
+        self.session = Some(fuser::spawn_mount(
+            Server(self.shared.clone()),
+            &self.mount_point,
+            &config,
+        )?);
+        let busy_handle = OpenOptions::new()
             .read(true)
             .custom_flags(OFlag::O_PATH.bits())
-            .open(&self.at)?;
-        self.user = Some(user);
+            .open(&self.mount_point)?;
+        self.busy_handle = Some(busy_handle);
         Ok(())
     }
 
     fn unmount(&mut self) {
-        self.user = None;
+        self.busy_handle = None;
         if let Some(session) = self.session.take() {
             // Remaining users get errors from now on.
-            let _ = umount2(&self.at, MntFlags::MNT_FORCE | MntFlags::MNT_DETACH);
+            let _ = umount2(&self.mount_point, MntFlags::MNT_FORCE | MntFlags::MNT_DETACH);
             self.fail_blocked_calls();
             // The result of the session's threads does not matter.
             let _ = session.join();

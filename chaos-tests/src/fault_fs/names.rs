@@ -14,7 +14,7 @@ pub(super) const ROOT: u64 = 1;
 pub(super) struct Names {
     by_path: HashMap<PathBuf, u64>,
     by_number: HashMap<u64, PathBuf>,
-    last: u64,
+    last_number: u64,
 }
 
 impl Names {
@@ -22,7 +22,7 @@ impl Names {
         Self {
             by_path: HashMap::from([(PathBuf::new(), ROOT)]),
             by_number: HashMap::from([(ROOT, PathBuf::new())]),
-            last: ROOT,
+            last_number: ROOT,
         }
     }
 
@@ -31,10 +31,10 @@ impl Names {
         if let Some(number) = self.by_path.get(path) {
             return *number;
         }
-        self.last += 1;
-        self.by_path.insert(path.to_owned(), self.last);
-        self.by_number.insert(self.last, path.to_owned());
-        self.last
+        self.last_number += 1;
+        self.by_path.insert(path.to_owned(), self.last_number);
+        self.by_number.insert(self.last_number, path.to_owned());
+        self.last_number
     }
 
     /// Returns a file's path, or `None` once it has no name.
@@ -52,8 +52,12 @@ impl Names {
         let Some(number) = self.by_path.remove(path) else {
             return;
         };
-        if self.by_number.get(&number).is_some_and(|known| known == path) {
-            let other = self.by_path.iter().find(|(_, of)| **of == number);
+        if self
+            .by_number
+            .get(&number)
+            .is_some_and(|recorded_path| recorded_path == path)
+        {
+            let other = self.by_path.iter().find(|(_, inode)| **inode == number);
             match other.map(|(path, _)| path.clone()) {
                 Some(other) => self.by_number.insert(number, other),
                 None => self.by_number.remove(&number),
@@ -64,13 +68,13 @@ impl Names {
     /// Records the rename of a file, or of a directory and its contents.
     pub(super) fn renamed(&mut self, from: &Path, to: &Path) {
         self.removed(to);
-        let below: Vec<PathBuf> = self
+        let affected_paths: Vec<PathBuf> = self
             .by_path
             .keys()
             .filter(|path| path.starts_with(from))
             .cloned()
             .collect();
-        for old in below {
+        for old in affected_paths {
             let rest = old.strip_prefix(from).expect("the path starts with the renamed path");
             let new = if rest.as_os_str().is_empty() {
                 to.to_owned()

@@ -25,13 +25,13 @@ pub struct FlippedBit {
 
 /// Flips one bit in each of up to `count` non-empty files.
 pub(super) fn rot(root: &Path, files: Files, count: usize, seed: u64) -> io::Result<Vec<FlippedBit>> {
-    let mut found = Vec::new();
-    collect(root, Path::new(""), &mut found)?;
-    found.retain(|(path, len)| *len > 0 && files.include(FileKind::of(path)));
+    let mut candidates = Vec::new();
+    collect(root, Path::new(""), &mut candidates)?;
+    candidates.retain(|(path, len)| *len > 0 && files.include(FileKind::of(path)));
     // Sort by name, so that the seed gives a reproducible choice.
-    found.sort();
+    candidates.sort();
     let mut rng = StdRng::seed_from_u64(seed);
-    let chosen: Vec<_> = found.sample(&mut rng, count).cloned().collect();
+    let chosen: Vec<_> = candidates.sample(&mut rng, count).cloned().collect();
     let flip = |(path, len): (PathBuf, u64)| {
         let (offset, bit) = (rng.random_range(0..len), rng.random_range(0..8));
         let file = OpenOptions::new().read(true).write(true).open(root.join(&path))?;
@@ -43,13 +43,13 @@ pub(super) fn rot(root: &Path, files: Files, count: usize, seed: u64) -> io::Res
     chosen.into_iter().map(flip).collect()
 }
 
-fn collect(root: &Path, below: &Path, found: &mut Vec<(PathBuf, u64)>) -> io::Result<()> {
-    for entry in fs::read_dir(root.join(below))? {
+fn collect(root: &Path, relative_dir: &Path, files: &mut Vec<(PathBuf, u64)>) -> io::Result<()> {
+    for entry in fs::read_dir(root.join(relative_dir))? {
         let entry = entry?;
-        let path = below.join(entry.file_name());
+        let path = relative_dir.join(entry.file_name());
         match entry.metadata()? {
-            metadata if metadata.is_dir() => collect(root, &path, found)?,
-            metadata => found.push((path, metadata.len())),
+            metadata if metadata.is_dir() => collect(root, &path, files)?,
+            metadata => files.push((path, metadata.len())),
         }
     }
     Ok(())

@@ -19,14 +19,14 @@ use fuser::{
 };
 use nix::errno::Errno;
 
-use super::answer::{FuseReply, Row};
 use super::call::{Call, CallInfo};
 use super::counts::Counts;
-use super::disk::{Disk, Open, Settings};
+use super::disk::{AttributeChanges, Disk, OpenHandle};
 use super::fault::Links;
 use super::faults::{Corruption, Decision, Faults, Wait};
 use super::limits::NAME_BYTES_MAX;
-use super::listing::damaged;
+use super::listing::corrupt_listing;
+use super::reply::{FuseReply, Row};
 
 /// The state of a mount, shared by the serving threads and the controlling test.
 pub(super) struct Shared {
@@ -42,7 +42,7 @@ pub(super) struct Gate {
     /// How often all waiting calls were made to fail.
     pub(super) fail_generation: u64,
     /// The number of blocked calls.
-    pub(super) waiting: usize,
+    pub(super) blocked_calls: usize,
 }
 
 impl Shared {
@@ -50,7 +50,7 @@ impl Shared {
         let gate = Gate {
             faults,
             fail_generation: 0,
-            waiting: 0,
+            blocked_calls: 0,
         };
         Self {
             disk: Mutex::new(disk),
@@ -75,48 +75,53 @@ impl Shared {
         changed
     }
 
-    fn decide(&self, subject: &CallInfo) -> Decision {
+    fn decide(&self, call_info: &CallInfo) -> Decision {
         let mut gate = self.gate.lock().expect("the lock is not poisoned");
-        gate.faults.decide(subject, Instant::now(), &[])
+        gate.faults.decide(call_info, Instant::now(), &[])
     }
 
     /// Waits until a call may be performed, or must fail.
-    fn wait(&self, subject: &CallInfo, first: Wait) -> Result<Corruption, Errno> {
-        self.update_gate(|gate| gate.waiting += 1);
-        let outcome = self.wait_loop(subject, first);
-        self.update_gate(|gate| gate.waiting -= 1);
+    fn wait(&self, call_info: &CallInfo, first: Wait) -> Result<Corruption, Errno> {
+        self.update_gate(|gate| gate.blocked_calls += 1);
+        let outcome = self.wait_loop(call_info, first);
+        self.update_gate(|gate| gate.blocked_calls -= 1);
         outcome
     }
 
-    fn wait_loop(&self, subject: &CallInfo, first: Wait) -> Result<Corruption, Errno> {
+    fn wait_loop(&self, call_info: &CallInfo, first: Wait) -> Result<Corruption, Errno> {
         let mut gate = self.gate.lock().expect("the lock is not poisoned");
-        let let_go = gate.fail_generation;
+        let initial_generation = gate.fail_generation;
         let (mut waited, mut wait) = (Vec::new(), first);
         loop {
-            let left = wait.until.map(|until| until.saturating_duration_since(Instant::now()));
-            let is_over = left.is_some_and(|left| left.is_zero()) || !gate.faults.is_active(wait.fault);
-            if gate.fail_generation != let_go {
+            let remaining = wait.until.map(|until| until.saturating_duration_since(Instant::now()));
+            let is_over = remaining.is_some_and(|remaining| remaining.is_zero()) || !gate.faults.is_active(wait.fault);
+            if gate.fail_generation != initial_generation {
                 return Err(Errno::EIO);
             }
             if !is_over {
-                gate = match left {
-                    Some(left) => self.changed.wait_timeout(gate, left).expect("the lock is not poisoned").0,
+                gate = match remaining {
+                    Some(remaining) => {
+                        self.changed
+                            .wait_timeout(gate, remaining)
+                            .expect("the lock is not poisoned")
+                            .0
+                    }
                     None => self.changed.wait(gate).expect("the lock is not poisoned"),
                 };
                 continue;
             }
             waited.push(wait.fault);
-            match gate.faults.decide(subject, Instant::now(), &waited) {
-                Decision::Done(twist) => return Ok(twist),
-                Decision::Fails(errno) => return Err(errno),
+            match gate.faults.decide(call_info, Instant::now(), &waited) {
+                Decision::Perform(corruption) => return Ok(corruption),
+                Decision::Fail(errno) => return Err(errno),
                 Decision::Waits(next) => wait = next,
             }
         }
     }
 
-    fn answer<R: FuseReply>(&self, subject: &CallInfo, outcome: io::Result<R::Value>, reply: R) {
+    fn count_and_reply<R: FuseReply>(&self, call_info: &CallInfo, outcome: io::Result<R::Value>, reply: R) {
         let bytes = outcome.as_ref().map(R::bytes).map_err(drop);
-        self.counts().record(subject, bytes);
+        self.counts().record(call_info, bytes);
         reply.send_outcome(outcome.map_err(|error| match error.raw_os_error() {
             Some(errno) => fuser::Errno::from_i32(errno),
             None => fuser::Errno::EIO,
@@ -132,60 +137,60 @@ impl Server {
     fn run<R: FuseReply>(
         &self,
         request: &Request,
-        subject: CallInfo,
+        call_info: CallInfo,
         reply: R,
-        work: impl FnOnce(&Shared, &Corruption) -> io::Result<R::Value> + Send + 'static,
+        perform: impl FnOnce(&Shared, &Corruption) -> io::Result<R::Value> + Send + 'static,
     ) {
         let shared = &self.0;
-        match shared.decide(&subject) {
-            Decision::Done(twist) => shared.answer(&subject, work(shared, &twist), reply),
-            Decision::Fails(errno) => shared.answer(&subject, Err(errno.into()), reply),
-            Decision::Waits(_) if is_own(request.pid()) => {
-                shared.answer(&subject, Err(Errno::EDEADLK.into()), reply);
+        match shared.decide(&call_info) {
+            Decision::Perform(corruption) => shared.count_and_reply(&call_info, perform(shared, &corruption), reply),
+            Decision::Fail(errno) => shared.count_and_reply(&call_info, Err(errno.into()), reply),
+            Decision::Waits(_) if is_own_thread(request.pid()) => {
+                shared.count_and_reply(&call_info, Err(Errno::EDEADLK.into()), reply);
             }
             Decision::Waits(wait) => {
                 let shared = shared.clone();
                 thread::spawn(move || {
-                    let twist = shared.wait(&subject, wait).map_err(io::Error::from);
-                    let outcome = twist.and_then(|twist| work(&shared, &twist));
-                    shared.answer(&subject, outcome, reply);
+                    let corruption = shared.wait(&call_info, wait).map_err(io::Error::from);
+                    let outcome = corruption.and_then(|corruption| perform(&shared, &corruption));
+                    shared.count_and_reply(&call_info, outcome, reply);
                 });
             }
         }
     }
 
     /// Describes a call on a file that is identified by its inode number.
-    fn of_file(&self, call: Call, number: INodeNo) -> CallInfo {
+    fn call_on_inode(&self, call: Call, number: INodeNo) -> CallInfo {
         let path = self.0.disk().path(number.0);
         CallInfo::new(call, path.unwrap_or_default())
     }
 
     /// Describes a call on a name in a directory. Also returns that name's path.
-    fn of_name(&self, call: Call, parent: INodeNo, name: &OsStr) -> (CallInfo, io::Result<PathBuf>) {
+    fn call_on_name(&self, call: Call, parent: INodeNo, name: &OsStr) -> (CallInfo, io::Result<PathBuf>) {
         let path = self.0.disk().path_in(parent.0, name);
-        let known = path.as_deref().unwrap_or(Path::new(name));
-        (CallInfo::new(call, known.to_owned()), path)
+        let call_path = path.as_deref().unwrap_or(Path::new(name));
+        (CallInfo::new(call, call_path.to_owned()), path)
     }
 
     /// Describes a call on an open file.
-    fn of_handle(&self, call: Call, handle: FileHandle) -> CallInfo {
+    fn call_on_handle(&self, call: Call, handle: FileHandle) -> CallInfo {
         match self.0.disk().handle(handle.0) {
-            Ok(Open::File { path, .. }) => CallInfo::new(call, path),
+            Ok(OpenHandle::File { path, .. }) => CallInfo::new(call, path),
             _ => CallInfo::new(call, PathBuf::new()),
         }
     }
 }
 
 /// Whether a thread belongs to this process.
-fn is_own(thread: u32) -> bool {
+fn is_own_thread(thread: u32) -> bool {
     Path::new(&format!("/proc/self/task/{thread}")).exists()
 }
 
-fn flip(bytes: &mut [u8], which: u64) {
+fn flip_bit(bytes: &mut [u8], bit_selector: u64) {
     if !bytes.is_empty() {
-        let bit = which % (bytes.len() as u64 * 8);
-        let at = usize::try_from(bit / 8).expect("the index is within the buffer");
-        bytes[at] ^= 1 << (bit % 8);
+        let bit = bit_selector % (bytes.len() as u64 * 8);
+        let index = usize::try_from(bit / 8).expect("the index is within the buffer");
+        bytes[index] ^= 1 << (bit % 8);
     }
 }
 
@@ -196,7 +201,7 @@ fn read_at(file: &fs::File, offset: u64, size: usize) -> io::Result<Vec<u8>> {
     while len < size {
         match file.read_at(&mut bytes[len..], offset + len as u64)? {
             0 => break,
-            more => len += more,
+            bytes_read => len += bytes_read,
         }
     }
     bytes.truncate(len);
@@ -205,17 +210,17 @@ fn read_at(file: &fs::File, offset: u64, size: usize) -> io::Result<Vec<u8>> {
 
 impl Filesystem for Server {
     fn lookup(&self, request: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEntry) {
-        let (subject, path) = self.of_name(Call::Lookup, parent, name);
+        let (call_info, path) = self.call_on_name(Call::Lookup, parent, name);
         let is_too_long = name.len() > NAME_BYTES_MAX;
-        self.run(request, subject, reply, move |shared, _| match is_too_long {
+        self.run(request, call_info, reply, move |shared, _| match is_too_long {
             true => Err(Errno::ENAMETOOLONG.into()),
             false => shared.disk().look_up(&path?),
         });
     }
 
     fn getattr(&self, request: &Request, number: INodeNo, _: Option<FileHandle>, reply: ReplyAttr) {
-        let subject = self.of_file(Call::Attributes, number);
-        self.run(request, subject, reply, move |shared, _| {
+        let call_info = self.call_on_inode(Call::Attributes, number);
+        self.run(request, call_info, reply, move |shared, _| {
             shared.disk().attributes(number.0)
         });
     }
@@ -242,33 +247,33 @@ impl Filesystem for Server {
             TimeOrNow::SpecificTime(time) => time,
             TimeOrNow::Now => SystemTime::now(),
         };
-        let settings = Settings {
+        let settings = AttributeChanges {
             mode,
             len,
             accessed: accessed.map(time),
             modified: modified.map(time),
         };
-        let subject = self.of_file(Call::SetAttributes, number);
-        self.run(request, subject, reply, move |shared, _| {
-            shared.disk().set(number.0, &settings)
+        let call_info = self.call_on_inode(Call::SetAttributes, number);
+        self.run(request, call_info, reply, move |shared, _| {
+            shared.disk().set_attributes(number.0, &settings)
         });
     }
 
     fn mkdir(&self, request: &Request, parent: INodeNo, name: &OsStr, mode: u32, umask: u32, reply: ReplyEntry) {
-        let (subject, path) = self.of_name(Call::Create, parent, name);
-        self.run(request, subject, reply, move |shared, _| {
+        let (call_info, path) = self.call_on_name(Call::Create, parent, name);
+        self.run(request, call_info, reply, move |shared, _| {
             shared.disk().make_directory(&path?, mode & !umask)
         });
     }
 
     fn unlink(&self, request: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEmpty) {
-        let (subject, path) = self.of_name(Call::Remove, parent, name);
-        self.run(request, subject, reply, move |shared, _| shared.disk().remove(&path?));
+        let (call_info, path) = self.call_on_name(Call::Remove, parent, name);
+        self.run(request, call_info, reply, move |shared, _| shared.disk().remove(&path?));
     }
 
     fn rmdir(&self, request: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEmpty) {
-        let (subject, path) = self.of_name(Call::Remove, parent, name);
-        self.run(request, subject, reply, move |shared, _| {
+        let (call_info, path) = self.call_on_name(Call::Remove, parent, name);
+        self.run(request, call_info, reply, move |shared, _| {
             shared.disk().remove_directory(&path?)
         });
     }
@@ -283,34 +288,34 @@ impl Filesystem for Server {
         flags: RenameFlags,
         reply: ReplyEmpty,
     ) {
-        let (subject, from) = self.of_name(Call::Rename, parent, name);
-        let (_, to) = self.of_name(Call::Rename, new_parent, new_name);
-        self.run(request, subject, reply, move |shared, _| match flags.is_empty() {
+        let (call_info, from) = self.call_on_name(Call::Rename, parent, name);
+        let (_, to) = self.call_on_name(Call::Rename, new_parent, new_name);
+        self.run(request, call_info, reply, move |shared, _| match flags.is_empty() {
             true => shared.disk().rename(&from?, &to?),
             false => Err(Errno::EINVAL.into()),
         });
     }
 
     fn link(&self, request: &Request, number: INodeNo, parent: INodeNo, name: &OsStr, reply: ReplyEntry) {
-        let (mut subject, path) = self.of_name(Call::Create, parent, name);
-        subject.link = Some(Links::Any);
-        self.run(request, subject, reply, move |shared, _| {
+        let (mut call_info, path) = self.call_on_name(Call::Create, parent, name);
+        call_info.link = Some(Links::Any);
+        self.run(request, call_info, reply, move |shared, _| {
             shared.disk().link(number.0, &path?)
         });
     }
 
     fn symlink(&self, request: &Request, parent: INodeNo, name: &OsStr, target: &Path, reply: ReplyEntry) {
-        let (mut subject, path) = self.of_name(Call::Create, parent, name);
-        subject.link = Some(Links::Symbolic);
+        let (mut call_info, path) = self.call_on_name(Call::Create, parent, name);
+        call_info.link = Some(Links::Symbolic);
         let target = target.to_owned();
-        self.run(request, subject, reply, move |shared, _| {
+        self.run(request, call_info, reply, move |shared, _| {
             shared.disk().symlink(&target, &path?)
         });
     }
 
     fn readlink(&self, request: &Request, number: INodeNo, reply: ReplyData) {
-        let subject = self.of_file(Call::Attributes, number);
-        self.run(request, subject, reply, move |shared, _| {
+        let call_info = self.call_on_inode(Call::Attributes, number);
+        self.run(request, call_info, reply, move |shared, _| {
             shared.disk().read_link(number.0)
         });
     }
@@ -318,8 +323,8 @@ impl Filesystem for Server {
     fn open(&self, request: &Request, number: INodeNo, flags: OpenFlags, reply: ReplyOpen) {
         let for_writing = flags.acc_mode() != OpenAccMode::O_RDONLY;
         let call = if for_writing { Call::OpenForWriting } else { Call::Open };
-        let subject = self.of_file(call, number);
-        self.run(request, subject, reply, move |shared, _| {
+        let call_info = self.call_on_inode(call, number);
+        self.run(request, call_info, reply, move |shared, _| {
             shared.disk().open(number.0, for_writing)
         });
     }
@@ -334,9 +339,9 @@ impl Filesystem for Server {
         flags: i32,
         reply: ReplyCreate,
     ) {
-        let (subject, path) = self.of_name(Call::Create, parent, name);
+        let (call_info, path) = self.call_on_name(Call::Create, parent, name);
         let is_exclusive = nix::fcntl::OFlag::from_bits_retain(flags).contains(nix::fcntl::OFlag::O_EXCL);
-        self.run(request, subject, reply, move |shared, _| {
+        self.run(request, call_info, reply, move |shared, _| {
             shared.disk().create(path?, mode & !umask, is_exclusive)
         });
     }
@@ -352,24 +357,24 @@ impl Filesystem for Server {
         _owner: Option<LockOwner>,
         reply: ReplyData,
     ) {
-        let mut subject = self.of_handle(Call::Read, handle);
-        subject.range = Some(offset..offset + u64::from(size));
-        self.run(request, subject, reply, move |shared, twist| {
-            let Open::File { file, .. } = shared.disk().handle(handle.0)? else {
+        let mut call_info = self.call_on_handle(Call::Read, handle);
+        call_info.range = Some(offset..offset + u64::from(size));
+        self.run(request, call_info, reply, move |shared, corruption| {
+            let OpenHandle::File { file, .. } = shared.disk().handle(handle.0)? else {
                 return Err(Errno::EISDIR.into());
             };
             let mut bytes = read_at(&file, offset, usize::try_from(size).unwrap_or_default())?;
-            if twist.is_empty {
+            if corruption.is_empty {
                 bytes.clear();
             }
-            if twist.is_zeroed {
+            if corruption.is_zeroed {
                 bytes.fill(0);
             }
-            if twist.is_short {
+            if corruption.is_short {
                 bytes.truncate(bytes.len().div_ceil(2));
             }
-            if let Some(which) = twist.flip {
-                flip(&mut bytes, which);
+            if let Some(bit_selector) = corruption.flip {
+                flip_bit(&mut bytes, bit_selector);
             }
             Ok(bytes)
         });
@@ -387,11 +392,11 @@ impl Filesystem for Server {
         _owner: Option<LockOwner>,
         reply: ReplyWrite,
     ) {
-        let subject = self.of_handle(Call::Write, handle);
+        let call_info = self.call_on_handle(Call::Write, handle);
         let mut bytes = data.to_vec();
-        self.run(request, subject, reply, move |shared, twist| {
-            if let Some(which) = twist.flip {
-                flip(&mut bytes, which);
+        self.run(request, call_info, reply, move |shared, corruption| {
+            if let Some(bit_selector) = corruption.flip {
+                flip_bit(&mut bytes, bit_selector);
             }
             shared.disk().write(handle.0, offset, &bytes)?;
             u32::try_from(bytes.len()).map_err(|_| Errno::EINVAL.into())
@@ -413,9 +418,9 @@ impl Filesystem for Server {
     }
 
     fn fsync(&self, request: &Request, _number: INodeNo, handle: FileHandle, data_only: bool, reply: ReplyEmpty) {
-        let subject = self.of_handle(Call::Sync, handle);
-        self.run(request, subject, reply, move |shared, twist| {
-            if twist.is_lie {
+        let call_info = self.call_on_handle(Call::Sync, handle);
+        self.run(request, call_info, reply, move |shared, corruption| {
+            if corruption.skips_sync {
                 return Ok(());
             }
             let (file, sync) = shared.disk().begin_sync(handle.0)?;
@@ -429,25 +434,27 @@ impl Filesystem for Server {
     }
 
     fn opendir(&self, request: &Request, number: INodeNo, _flags: OpenFlags, reply: ReplyOpen) {
-        let subject = self.of_file(Call::List, number);
-        self.run(request, subject, reply, |shared, _| Ok(shared.disk().open_directory()));
+        let call_info = self.call_on_inode(Call::List, number);
+        self.run(request, call_info, reply, |shared, _| {
+            Ok(shared.disk().open_directory())
+        });
     }
 
     fn readdir(&self, request: &Request, number: INodeNo, handle: FileHandle, offset: u64, reply: ReplyDirectory) {
-        let mut subject = self.of_file(Call::List, number);
-        subject.range = Some(offset..offset);
-        self.run(request, subject, reply, move |shared, twist| {
+        let mut call_info = self.call_on_inode(Call::List, number);
+        call_info.range = Some(offset..offset);
+        self.run(request, call_info, reply, move |shared, corruption| {
             let mut disk = shared.disk();
             let entries = if offset == 0 {
                 let mut entries = disk.list(number.0)?;
-                if let Some((listing, seed)) = twist.listing {
-                    entries = damaged(entries, listing, seed);
+                if let Some((listing, seed)) = corruption.listing {
+                    entries = corrupt_listing(entries, listing, seed);
                 }
                 disk.store_listing(handle.0, entries)
             } else {
                 match disk.handle(handle.0)? {
-                    Open::Directory { entries } => entries,
-                    Open::File { .. } => return Err(Errno::ENOTDIR.into()),
+                    OpenHandle::Directory { entries } => entries,
+                    OpenHandle::File { .. } => return Err(Errno::ENOTDIR.into()),
                 }
             };
             let rows = (1..)
@@ -473,19 +480,21 @@ impl Filesystem for Server {
     }
 
     fn fsyncdir(&self, request: &Request, number: INodeNo, _handle: FileHandle, _data_only: bool, reply: ReplyEmpty) {
-        let subject = self.of_file(Call::Sync, number);
-        self.run(request, subject, reply, move |shared, twist| match twist.is_lie {
-            true => Ok(()),
-            false => shared.disk().sync_directory(number.0),
+        let call_info = self.call_on_inode(Call::Sync, number);
+        self.run(request, call_info, reply, move |shared, corruption| {
+            match corruption.skips_sync {
+                true => Ok(()),
+                false => shared.disk().sync_directory(number.0),
+            }
         });
     }
 
     fn statfs(&self, request: &Request, number: INodeNo, reply: ReplyStatfs) {
-        let subject = self.of_file(Call::Space, number);
-        self.run(request, subject, reply, |shared, twist| {
+        let call_info = self.call_on_inode(Call::Space, number);
+        self.run(request, call_info, reply, |shared, corruption| {
             let root = shared.disk().root().to_owned();
             let space = nix::sys::statvfs::statvfs(&root)?;
-            Ok((space, twist.is_full))
+            Ok((space, corruption.is_full))
         });
     }
 
@@ -499,8 +508,8 @@ impl Filesystem for Server {
         mode: i32,
         reply: ReplyEmpty,
     ) {
-        let subject = self.of_handle(Call::Allocate, handle);
-        self.run(request, subject, reply, move |shared, _| {
+        let call_info = self.call_on_handle(Call::Allocate, handle);
+        self.run(request, call_info, reply, move |shared, _| {
             shared.disk().allocate(handle.0, offset, len, mode)
         });
     }

@@ -61,7 +61,7 @@ struct Generation {
     /// The file's length at the start of the generation.
     len: u64,
     /// The contents of the changed blocks at the start of the generation.
-    old: BTreeMap<u64, Vec<u8>>,
+    old_blocks: BTreeMap<u64, Vec<u8>>,
     /// Whether the next change starts a new generation.
     is_closed: bool,
 }
@@ -74,7 +74,7 @@ pub(super) struct Unsynced {
 }
 
 /// Generations of one file that become durable together.
-pub(super) struct Sync {
+pub(super) struct PendingSync {
     number: u64,
     up_to: u64,
 }
@@ -96,37 +96,40 @@ impl Unsynced {
     }
 
     fn generation(&mut self, number: u64, file: &Arc<File>) -> io::Result<&mut Generation> {
-        let changed = self.files.entry(number).or_insert_with(|| DirtyFile {
+        let dirty_file = self.files.entry(number).or_insert_with(|| DirtyFile {
             file: file.clone(),
             generations: Vec::new(),
         });
-        if changed.generations.last().is_none_or(|last| last.is_closed) {
+        if dirty_file.generations.last().is_none_or(|last| last.is_closed) {
             self.last_id += 1;
-            changed.generations.push(Generation {
+            dirty_file.generations.push(Generation {
                 id: self.last_id,
                 len: file.metadata()?.len(),
-                old: BTreeMap::new(),
+                old_blocks: BTreeMap::new(),
                 is_closed: false,
             });
         }
-        Ok(changed.generations.last_mut().expect("just made"))
+        Ok(dirty_file.generations.last_mut().expect("just made"))
     }
 
     /// Records the start of a sync.
-    pub(super) fn begin_sync(&mut self, number: u64) -> Sync {
-        let generations = self.files.get_mut(&number).map(|changed| &mut changed.generations);
+    pub(super) fn begin_sync(&mut self, number: u64) -> PendingSync {
+        let generations = self
+            .files
+            .get_mut(&number)
+            .map(|dirty_file| &mut dirty_file.generations);
         for generation in generations.into_iter().flatten() {
             generation.is_closed = true;
         }
         let up_to = self.last_id;
-        Sync { number, up_to }
+        PendingSync { number, up_to }
     }
 
     /// Records the completion of a sync.
-    pub(super) fn end_sync(&mut self, Sync { number, up_to }: &Sync) {
-        if let Some(changed) = self.files.get_mut(number) {
-            changed.generations.retain(|generation| generation.id > *up_to);
-            if changed.generations.is_empty() {
+    pub(super) fn end_sync(&mut self, PendingSync { number, up_to }: &PendingSync) {
+        if let Some(dirty_file) = self.files.get_mut(number) {
+            dirty_file.generations.retain(|generation| generation.id > *up_to);
+            if dirty_file.generations.is_empty() {
                 self.files.remove(number);
             }
         }
@@ -140,11 +143,11 @@ impl Unsynced {
     /// Discards unsynced changes as `loss` specifies.
     pub(super) fn discard(&mut self, loss: Loss) -> io::Result<LostData> {
         let mut lost = LostData::default();
-        for (number, changed) in std::mem::take(&mut self.files) {
+        for (number, dirty_file) in std::mem::take(&mut self.files) {
             lost.files += 1;
             lost.blocks += match loss {
-                Loss::Everything => changed.lose_all()?,
-                Loss::Some { seed } => changed.lose_some(&mut StdRng::seed_from_u64(seed ^ number))?,
+                Loss::Everything => dirty_file.lose_all()?,
+                Loss::Some { seed } => dirty_file.lose_some(&mut StdRng::seed_from_u64(seed ^ number))?,
             };
         }
         Ok(lost)
@@ -159,12 +162,12 @@ impl Generation {
             return Ok(());
         }
         for block in from / BLOCK_BYTES..=(to - 1) / BLOCK_BYTES {
-            if !self.old.contains_key(&block) {
+            if !self.old_blocks.contains_key(&block) {
                 let start = block * BLOCK_BYTES;
                 let len = BLOCK_BYTES.min(self.len - start);
                 let mut bytes = vec![0; usize::try_from(len).expect("a block")];
                 file.read_exact_at(&mut bytes, start)?;
-                self.old.insert(block, bytes);
+                self.old_blocks.insert(block, bytes);
             }
         }
         Ok(())
@@ -173,19 +176,19 @@ impl Generation {
 
 impl DirtyFile {
     /// Returns the file's durable length and the durable contents of its changed blocks.
-    fn durable(&self) -> (u64, BTreeMap<u64, &[u8]>) {
+    fn durable_state(&self) -> (u64, BTreeMap<u64, &[u8]>) {
         let len = self.generations.first().map_or(0, |first| first.len);
         let mut blocks = BTreeMap::new();
-        for (block, bytes) in self.generations.iter().flat_map(|generation| &generation.old) {
-            let room = usize::try_from(len.saturating_sub(block * BLOCK_BYTES)).unwrap_or(usize::MAX);
+        for (block, bytes) in self.generations.iter().flat_map(|generation| &generation.old_blocks) {
+            let durable_bytes = usize::try_from(len.saturating_sub(block * BLOCK_BYTES)).unwrap_or(usize::MAX);
             // The oldest generation wins.
-            blocks.entry(*block).or_insert(&bytes[..bytes.len().min(room)]);
+            blocks.entry(*block).or_insert(&bytes[..bytes.len().min(durable_bytes)]);
         }
         (len, blocks)
     }
 
     fn lose_all(&self) -> io::Result<usize> {
-        let (len, blocks) = self.durable();
+        let (len, blocks) = self.durable_state();
         let added = self.file.metadata()?.len().saturating_sub(len).div_ceil(BLOCK_BYTES);
         self.file.set_len(len)?;
         for (block, bytes) in &blocks {
@@ -195,22 +198,23 @@ impl DirtyFile {
     }
 
     fn lose_some(&self, rng: &mut StdRng) -> io::Result<usize> {
-        let (durable_len, blocks) = self.durable();
+        let (durable_len, blocks) = self.durable_state();
         let len = self.file.metadata()?.len();
         if len < durable_len {
             // A truncation is lost completely or not at all.
             return if rng.random() { self.lose_all() } else { Ok(0) };
         }
-        let left = rng.random_range(durable_len..=len);
-        let mut lost = usize::try_from((len - left).div_ceil(BLOCK_BYTES)).expect("a file that was written");
-        self.file.set_len(left)?;
-        let added = (durable_len / BLOCK_BYTES..left.div_ceil(BLOCK_BYTES)).filter(|_| left > durable_len);
+        let surviving_len = rng.random_range(durable_len..=len);
+        let mut lost = usize::try_from((len - surviving_len).div_ceil(BLOCK_BYTES)).expect("a file that was written");
+        self.file.set_len(surviving_len)?;
+        let added =
+            (durable_len / BLOCK_BYTES..surviving_len.div_ceil(BLOCK_BYTES)).filter(|_| surviving_len > durable_len);
         let touched: BTreeSet<u64> = blocks.keys().copied().chain(added).collect();
         for block in touched {
             if rng.random() {
                 continue;
             }
-            let (start, end) = (block * BLOCK_BYTES, ((block + 1) * BLOCK_BYTES).min(left));
+            let (start, end) = (block * BLOCK_BYTES, ((block + 1) * BLOCK_BYTES).min(surviving_len));
             // Saved contents lie below the durable length. Anything above it was never written.
             if let Some(bytes) = blocks.get(&block) {
                 self.file.write_all_at(bytes, start)?;
@@ -306,12 +310,12 @@ mod tests {
             rig.unsynced.discard(Loss::Some { seed }).unwrap();
             let content = rig.content();
             assert!((10_000..=40_000).contains(&content.len()));
-            let is_as_it_was = |(at, byte): (usize, &u8)| match at {
+            let is_unchanged = |(at, byte): (usize, &u8)| match at {
                 4_096..4_196 => matches!(byte, 1 | 3),
                 0..10_000 => *byte == 1,
                 _ => matches!(byte, 0 | 2),
             };
-            assert!(content.iter().enumerate().all(is_as_it_was), "seed {seed}");
+            assert!(content.iter().enumerate().all(is_unchanged), "seed {seed}");
             outcomes.insert(content);
         }
         assert!(outcomes.len() > 40, "{} ways", outcomes.len());

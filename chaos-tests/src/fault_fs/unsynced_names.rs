@@ -20,7 +20,7 @@ pub(super) enum Change {
     },
     Removed {
         path: PathBuf,
-        grave: UnlinkedFile,
+        unlinked: UnlinkedFile,
     },
     RemovedDirectory {
         path: PathBuf,
@@ -28,13 +28,13 @@ pub(super) enum Change {
     Renamed {
         from: PathBuf,
         to: PathBuf,
-        grave: Option<UnlinkedFile>,
+        unlinked: Option<UnlinkedFile>,
     },
 }
 
 /// An unlinked file that was set aside.
 pub(super) struct UnlinkedFile {
-    pub(super) at: PathBuf,
+    pub(super) aside_path: PathBuf,
     pub(super) number: u64,
 }
 
@@ -56,9 +56,9 @@ impl UnsyncedNames {
 
     /// Records a directory sync. Returns the inode numbers of the files that are now permanently deleted.
     pub(super) fn record_sync(&mut self, directory: &Path) -> Vec<u64> {
-        let concerned = |change: &mut Change| change.concerns(directory);
+        let is_in_directory = |change: &mut Change| change.touches_directory(directory);
         self.changes
-            .extract_if(.., concerned)
+            .extract_if(.., is_in_directory)
             .filter_map(Change::make_durable)
             .collect()
     }
@@ -70,12 +70,12 @@ impl UnsyncedNames {
 
     /// Undoes unsynced changes and returns their number.
     pub(super) fn discard(&mut self, loss: Loss) -> io::Result<usize> {
-        let kept = match loss {
+        let surviving_count = match loss {
             Loss::Everything => 0,
             Loss::Some { seed } => StdRng::seed_from_u64(seed).random_range(0..=self.changes.len()),
         };
         self.changes
-            .drain(..kept)
+            .drain(..surviving_count)
             .filter_map(Change::make_durable)
             .for_each(drop);
         let lost = self.changes.len();
@@ -87,7 +87,7 @@ impl UnsyncedNames {
 }
 
 impl Change {
-    fn concerns(&self, directory: &Path) -> bool {
+    fn touches_directory(&self, directory: &Path) -> bool {
         let is_in = |path: &Path| path.parent() == Some(directory);
         match self {
             Self::Created { path } | Self::Removed { path, .. } | Self::RemovedDirectory { path } => is_in(path),
@@ -97,17 +97,22 @@ impl Change {
 
     /// Makes the change durable. Returns the inode number of the file that it deletes, if any.
     fn make_durable(self) -> Option<u64> {
-        let (Self::Removed { grave, .. } | Self::Renamed { grave: Some(grave), .. }) = self else {
+        let (Self::Removed { unlinked, .. }
+        | Self::Renamed {
+            unlinked: Some(unlinked),
+            ..
+        }) = self
+        else {
             return None;
         };
         // Nothing reads the directory of unlinked files, so a failure is harmless.
-        let _ = fs::remove_file(grave.at);
-        Some(grave.number)
+        let _ = fs::remove_file(unlinked.aside_path);
+        Some(unlinked.number)
     }
 
     /// Undoes the change, unless a durable change has since removed its target.
     fn undo(self, root: &Path) -> io::Result<()> {
-        let unless_gone = |outcome: io::Result<()>| match outcome {
+        let ignore_not_found = |outcome: io::Result<()>| match outcome {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
             outcome => outcome,
         };
@@ -116,17 +121,17 @@ impl Change {
                 let path = root.join(path);
                 // A link to `/proc/self/fd` may lead into this very mount, which cannot answer now.
                 let is_dir = fs::symlink_metadata(&path).is_ok_and(|metadata| metadata.is_dir());
-                unless_gone(match is_dir {
+                ignore_not_found(match is_dir {
                     true => fs::remove_dir_all(path),
                     false => fs::remove_file(path),
                 })
             }
-            Self::Removed { path, grave } => unless_gone(fs::rename(grave.at, root.join(path))),
-            Self::RemovedDirectory { path } => unless_gone(fs::create_dir(root.join(path))),
-            Self::Renamed { from, to, grave } => {
-                unless_gone(fs::rename(root.join(&to), root.join(from)))?;
-                match grave {
-                    Some(grave) => unless_gone(fs::rename(grave.at, root.join(to))),
+            Self::Removed { path, unlinked } => ignore_not_found(fs::rename(unlinked.aside_path, root.join(path))),
+            Self::RemovedDirectory { path } => ignore_not_found(fs::create_dir(root.join(path))),
+            Self::Renamed { from, to, unlinked } => {
+                ignore_not_found(fs::rename(root.join(&to), root.join(from)))?;
+                match unlinked {
+                    Some(unlinked) => ignore_not_found(fs::rename(unlinked.aside_path, root.join(to))),
                     None => Ok(()),
                 }
             }

@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 
 use nix::sys::signal::Signal;
 
-use self::programs::{FILTERS, Program, REDIS, Running, UNBOUND};
+use self::programs::{FILTERS, Program, REDIS, RunningProgram, UNBOUND};
 use crate::process::client::{Imap, RecipientOutcome, Smtp, SmtpProtocol, retry_while_temporary};
 use crate::process::{Cluster, PrivateNetwork, Shape};
 
@@ -45,25 +45,25 @@ pub fn run() {
     let network = PrivateNetwork::enter();
     network.set_resolver_files("127.0.0.1 localhost\n", "nameserver 127.0.0.1\n");
     let dir = programs::set_up();
-    let _beside = [UNBOUND, REDIS].map(|program| program.start(dir.path()));
+    let _support_services = [UNBOUND, REDIS].map(|program| program.start(dir.path()));
     let running = FILTERS.map(|program| program.start(dir.path()));
     let mut run = Run {
         cluster: cluster(dir.path()),
-        sent: 0,
+        sent_count: 0,
         accepted: BTreeMap::new(),
     };
     run.check_verdicts();
     let _running = Vec::from_iter(FILTERS.into_iter().zip(running).map(|(program, running)| {
-        let strike = |running, harm| run.inject_fault(program, running, harm, dir.path());
+        let inject = |running, fault| run.inject_fault(program, running, fault, dir.path());
         [FilterFault::Killed, FilterFault::Hung, FilterFault::Raving]
             .into_iter()
-            .fold(running, strike)
+            .fold(running, inject)
     }));
     run.ensure_no_mail_lost();
     run.check_training(dir.path());
     println!(
         "all holds: {} messages sent, {} taken, 0 lost",
-        run.sent,
+        run.sent_count,
         run.accepted.len()
     );
 }
@@ -92,38 +92,38 @@ fn cluster(dir: &Path) -> Cluster {
 
 struct Run {
     cluster: Cluster,
-    sent: u32,
+    sent_count: u32,
     /// For each message that got its `250`: the expected mailbox and header text.
     accepted: BTreeMap<u32, (&'static str, String)>,
 }
 
 impl Run {
     fn send(&mut self, text: &str) -> RecipientOutcome {
-        self.sent += 1;
-        let number = self.sent;
+        self.sent_count += 1;
+        let number = self.sent_count;
         let message = format!(
             "From: Ann <ann@example.org>\r\nTo: <{ACCOUNT}>\r\nSubject: Letter {number}\r\nMessage-ID: <{number}@example.org>\r\n\
              Date: Wed, 25 Nov 2026 09:00:00 +0000\r\nMIME-Version: 1.0\r\nContent-Type: text/plain\r\n\r\n\
              Nobody counted the lamps between the harbour and the garden, because winter came before the seventh letter.\r\n{text}\r\n"
         );
-        self.send_whole(&message)
+        self.send_raw(&message)
     }
 
-    fn send_whole(&self, message: &str) -> RecipientOutcome {
+    fn send_raw(&self, message: &str) -> RecipientOutcome {
         let mut smtp = Smtp::connect(self.cluster.port(1, 25), SmtpProtocol::Smtp)?;
         smtp.deliver("ann@example.org", &[ACCOUNT.to_owned()], message.as_bytes())
             .remove(0)
     }
 
     fn expect_accepted(&mut self, text: &str, mailbox: &'static str, field: &str) {
-        self.send(text).unwrap_or_else(|trouble| panic!("{field}: {trouble}"));
+        self.send(text).unwrap_or_else(|error| panic!("{field}: {error}"));
         self.accepted
-            .insert(self.sent, (mailbox, format!("X-Holdfast-Filter: {field}")));
+            .insert(self.sent_count, (mailbox, format!("X-Holdfast-Filter: {field}")));
     }
 
     fn expect_rejected(&mut self, text: &str, reply: &str) {
-        let trouble = self.send(text).expect_err(reply).to_string();
-        assert!(trouble.contains(reply), "{trouble}, and not {reply}");
+        let error = self.send(text).expect_err(reply).to_string();
+        assert!(error.contains(reply), "{error}, and not {reply}");
     }
 
     fn check_verdicts(&mut self) {
@@ -141,33 +141,42 @@ impl Run {
              Content-Type: application/octet-stream\r\nContent-Transfer-Encoding: base64\r\n\r\nY2xhbWQtcmVmdXNl\r\n--b--\r\n",
             format!(" {}\r\n", "a".repeat(70)).repeat(45)
         );
-        let trouble = self.send_whole(&disguised).expect_err("the message is rejected for its virus").to_string();
-        assert!(trouble.contains("the message has a virus"), "{trouble}");
+        let error = self
+            .send_raw(&disguised)
+            .expect_err("the message is rejected for its virus")
+            .to_string();
+        assert!(error.contains("the message has a virus"), "{error}");
         self.ensure_no_mail_lost();
     }
 
     /// Injects the fault, and returns the filter once it is healthy again.
-    fn inject_fault(&mut self, program: Program, running: Running, harm: FilterFault, dir: &Path) -> Running {
-        let (name, began) = (program.0, Instant::now());
-        let hung = Some(running).filter(|_| matches!(harm, FilterFault::Hung));
+    fn inject_fault(
+        &mut self,
+        program: Program,
+        running: RunningProgram,
+        fault: FilterFault,
+        dir: &Path,
+    ) -> RunningProgram {
+        let (name, started) = (program.0, Instant::now());
+        let hung = Some(running).filter(|_| matches!(fault, FilterFault::Hung));
         hung.iter()
             .for_each(|running| running.signal(Signal::SIGSTOP).expect("the filter is running"));
-        let impostor = matches!(harm, FilterFault::Raving).then(|| program.impostor());
+        let impostor = matches!(fault, FilterFault::Raving).then(|| program.impostor());
         self.wait_for_page(match name {
             "clamd" => "Mail from other sites may arrive late",
             _ => "The spam filter does not work",
         });
-        let shown_after = began.elapsed();
+        let detection_time = started.elapsed();
         assert!(
-            shown_after < DETECTION_TIMEOUT,
-            "{name} {harm:?} shows after {shown_after:?}"
+            detection_time < DETECTION_TIMEOUT,
+            "{name} {fault:?} shows after {detection_time:?}"
         );
         let status = self.cluster.wait_for_status(3);
         let rows = status["filters"].as_array().into_iter().flatten();
-        let mut own = rows.filter(|row| row["node"] == "n1" && row["filter"] == name);
-        let trouble = own.next_back().and_then(|row| row["trouble"].as_str());
+        let mut filter_rows = rows.filter(|row| row["node"] == "n1" && row["filter"] == name);
+        let trouble = filter_rows.next_back().and_then(|row| row["trouble"].as_str());
         println!(
-            "{name} {harm:?}: on the page after {shown_after:.1?}; {}",
+            "{name} {fault:?}: on the page after {detection_time:.1?}; {}",
             trouble.expect("the status describes the filter's fault")
         );
         assert!(self.get("http", 91, "metrics").contains("\nholdfast_filter_absent 1\n"));
@@ -190,11 +199,11 @@ impl Run {
         let mut imap = self.imap();
         imap.select("INBOX").expect("INBOX exists");
         imap.move_to(1, "Junk").expect("MOVE succeeds");
-        let look = || match self.get("http", 91, "metrics") {
+        let poll_metrics = || match self.get("http", 91, "metrics") {
             metrics if metrics.contains("holdfast_lessons_total{outcome=\"spam\"} 1") => Ok(()),
             _ => Err(()),
         };
-        retry_while_temporary(|()| true, look).expect("the node trains its filters");
+        retry_while_temporary(|()| true, poll_metrics).expect("the node trains its filters");
         programs::ensure_one_spam_learned(dir);
     }
 
@@ -202,16 +211,19 @@ impl Run {
         let url = format!("{scheme}://localhost:{}/{path}", self.cluster.port(1, port));
         let mut curl = Command::new("curl");
         curl.args(["-s", "--noproxy", "*", "--cacert", "admin/ca.pem", &url]);
-        let output = curl.current_dir(self.cluster.dir()).output().expect("curl is installed");
+        let output = curl
+            .current_dir(self.cluster.dir())
+            .output()
+            .expect("curl is installed");
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
     fn wait_for_page(&self, expected: &str) {
-        let look = || match self.get("https", 443, "") {
+        let poll_page = || match self.get("https", 443, "") {
             page if page.contains(expected) => Ok(()),
             page => Err(page),
         };
-        retry_while_temporary(|_| true, look).unwrap_or_else(|page| panic!("no {expected:?} on {page}"));
+        retry_while_temporary(|_| true, poll_page).unwrap_or_else(|page| panic!("no {expected:?} on {page}"));
     }
 
     fn imap(&self) -> Imap {
@@ -226,15 +238,16 @@ impl Run {
             headers.extend(
                 fetched
                     .iter()
-                    .map(|one| (mailbox, String::from_utf8_lossy(&one.octets).into_owned())),
+                    .map(|message| (mailbox, String::from_utf8_lossy(&message.octets).into_owned())),
             );
         }
         assert_eq!(headers.len(), self.accepted.len(), "{headers:#?}");
         for (number, (mailbox, field)) in &self.accepted {
             let id = format!("<{number}@example.org>");
             let found = headers.iter().find(|(_, header)| header.contains(&id));
-            let is_right = found.is_some_and(|(within, header)| within == mailbox && header.contains(field));
-            assert!(is_right, "{id} belongs into {mailbox} with {field:?}: {found:?}");
+            let is_as_expected =
+                found.is_some_and(|(actual_mailbox, header)| actual_mailbox == mailbox && header.contains(field));
+            assert!(is_as_expected, "{id} belongs into {mailbox} with {field:?}: {found:?}");
         }
     }
 }

@@ -21,7 +21,7 @@ use crate::process::client::retry_while_temporary;
 const RSPAMD_DIR: &str = "/etc/rspamd";
 
 /// Sets up the filters' rules and data directories. Runs in their directory, after the quickstart's settings are applied.
-const SET_UP: &str = r#"
+const SETUP_SCRIPT: &str = r#"
 mkdir rspamd/override.d spamd clamd
 # Compiling all rules and public suffixes would take most of the trial's time.
 printf '%s\n' org test >rspamd/suffixes
@@ -72,14 +72,18 @@ pub(super) fn set_up() -> TempDir {
     let dir = TempDir::with_prefix("holdfast-filters-").expect("a directory");
     // spamd drops root privileges.
     fs::set_permissions(&dir, fs::Permissions::from_mode(0o755)).expect("this process owns the directory");
-    let quickstart = blocks(include_str!("../../../docs/admin/quickstart.md")).expect("the quickstart's code blocks are well-formed");
+    let quickstart = blocks(include_str!("../../../docs/admin/quickstart.md"))
+        .expect("the quickstart's code blocks are well-formed");
     let settings = quickstart.iter().find(|block| block.text.contains(RSPAMD_DIR));
-    let settings = settings.expect("the quickstart configures rspamd").text.replace(RSPAMD_DIR, "rspamd");
-    let ended = shell(dir.path(), &(settings + SET_UP))
+    let settings = settings
+        .expect("the quickstart configures rspamd")
+        .text
+        .replace(RSPAMD_DIR, "rspamd");
+    let status = shell(dir.path(), &(settings + SETUP_SCRIPT))
         .status()
         .expect("there is a shell");
     assert!(
-        ended.success(),
+        status.success(),
         "the filters cannot be set up: run .ci/packages filters"
     );
     dir
@@ -89,8 +93,8 @@ pub(super) fn set_up() -> TempDir {
 pub(super) fn ensure_one_spam_learned(dir: &Path) {
     let script = "redis-cli hget RS learns_spam | grep -qx 1\n\
                   sa-learn --dbpath spamd/bayes --dump magic | grep -q ' 1  *0  *non-token data: nspam'";
-    let ended = shell(dir, script).status().expect("there is a shell");
-    assert!(ended.success(), "a filter has not learned the message");
+    let status = shell(dir, script).status().expect("there is a shell");
+    assert!(status.success(), "a filter has not learned the message");
 }
 
 fn shell(dir: &Path, script: &str) -> Command {
@@ -101,23 +105,23 @@ fn shell(dir: &Path, script: &str) -> Command {
 }
 
 /// A program with all its processes. They are killed when it is dropped.
-pub(super) struct Running(Child);
+pub(super) struct RunningProgram(Child);
 
 impl Program {
     /// Starts the program and waits until it listens.
-    pub(super) fn start(self, dir: &Path) -> Running {
+    pub(super) fn start(self, dir: &Path) -> RunningProgram {
         let Self(name, port, command) = self;
         let path = dir.join(format!("{name}.out"));
         let log = File::create(&path).expect("a file");
         let mut command = shell(dir, &format!("exec {command} 2>&1"));
-        let mut running = Running(command.stdout(log).process_group(0).spawn().expect("there is a shell"));
-        let look = || match running.0.try_wait() {
+        let mut running = RunningProgram(command.stdout(log).process_group(0).spawn().expect("there is a shell"));
+        let try_connect = || match running.0.try_wait() {
             Ok(None) => TcpStream::connect(("127.0.0.1", port)).map_err(|_| true),
             _ => Err(false),
         };
-        let listens = retry_while_temporary(|is_running| *is_running, look).is_ok();
+        let is_listening = retry_while_temporary(|is_running| *is_running, try_connect).is_ok();
         assert!(
-            listens,
+            is_listening,
             "{name} does not start: {}",
             fs::read_to_string(path).unwrap_or_default()
         );
@@ -126,8 +130,8 @@ impl Program {
 
     /// Starts an impostor that returns garbage on the program's port, once the port is free.
     pub(super) fn impostor(self) -> Impostor {
-        let listener =
-            retry_while_temporary(|_| true, || TcpListener::bind(("127.0.0.1", self.1))).expect("the program's port is free");
+        let listener = retry_while_temporary(|_| true, || TcpListener::bind(("127.0.0.1", self.1)))
+            .expect("the program's port is free");
         let serve = move || {
             // A connection without a request is the signal to stop.
             for mut stream in listener.incoming().flatten() {
@@ -142,13 +146,13 @@ impl Program {
     }
 }
 
-impl Running {
+impl RunningProgram {
     pub(super) fn signal(&self, signal: Signal) -> io::Result<()> {
         Ok(killpg(Pid::from_raw(self.0.id().cast_signed()), signal)?)
     }
 }
 
-impl Drop for Running {
+impl Drop for RunningProgram {
     fn drop(&mut self) {
         // The program may have exited already.
         let _ = self.signal(Signal::SIGKILL).and(self.0.wait());

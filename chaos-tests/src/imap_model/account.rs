@@ -98,7 +98,7 @@ pub(super) enum Claim {
     Append(Target, Vec<(Content, Flags)>),
     Copy {
         validity: u32,
-        named: Vec<u32>,
+        requested_uids: Vec<u32>,
         /// The messages that existed, if the answer lists them.
         copied: Option<Vec<u32>>,
         target: Target,
@@ -132,14 +132,14 @@ impl Claim {
 
     /// Fills in the UIDs that sessions have learned since the claim was made.
     pub(super) fn resolve(&mut self, uids: &[Option<u32>]) {
-        let resolve = |which: &mut MessageRef| {
-            if let MessageRef::Slot(slot) = *which {
-                *which = uids[slot].map_or(*which, MessageRef::Uid);
+        let resolve = |message_ref: &mut MessageRef| {
+            if let MessageRef::Slot(slot) = *message_ref {
+                *message_ref = uids[slot].map_or(*message_ref, MessageRef::Uid);
             }
         };
         match self {
-            Self::Message(_, which, _) => resolve(which),
-            Self::Snapshot { messages, .. } => messages.iter_mut().for_each(|(which, _)| resolve(which)),
+            Self::Message(_, message_ref, _) => resolve(message_ref),
+            Self::Snapshot { messages, .. } => messages.iter_mut().for_each(|(message_ref, _)| resolve(message_ref)),
             Self::UnlessDeleted(_, claim) => claim.resolve(uids),
             _ => {}
         }
@@ -158,12 +158,14 @@ struct Message {
 }
 
 impl Message {
-    fn set_flags(&mut self, flags: Flags, by: Span) {
+    fn set_flags(&mut self, flags: Flags, command_span: Span) {
         self.flags = flags;
         if self.marked_by.is_some() && !flags.has(Flags::DELETED) {
-            self.unmarked_at = by.end;
+            self.unmarked_at = command_span.end;
         }
-        self.marked_by = flags.has(Flags::DELETED).then_some(self.marked_by.unwrap_or(by));
+        self.marked_by = flags
+            .has(Flags::DELETED)
+            .then_some(self.marked_by.unwrap_or(command_span));
     }
 }
 
@@ -174,7 +176,7 @@ struct Mailbox {
     /// Unknown until a response shows it.
     validity: Option<u32>,
     /// The highest UIDVALIDITY known when the mailbox was created (DESIGN M5).
-    validity_above: u32,
+    validity_floor: u32,
     last_uid: u32,
     messages: Vec<Message>,
 }
@@ -184,25 +186,25 @@ impl Mailbox {
         self.messages.iter().find(|message| message.uid == uid)
     }
 
-    fn add(&mut self, messages: &[(Content, Flags)], by: Span) {
+    fn add(&mut self, messages: &[(Content, Flags)], command_span: Span) {
         for (content, flags) in messages.iter().copied() {
             self.last_uid += 1;
             self.messages.push(Message {
                 uid: self.last_uid,
                 content,
                 flags,
-                marked_by: flags.has(Flags::DELETED).then_some(by),
+                marked_by: flags.has(Flags::DELETED).then_some(command_span),
                 unmarked_at: 0,
             });
         }
     }
 
     fn has_value(&self, item: &str, value: u64) -> bool {
-        let with = |flag| self.messages.iter().filter(|message| message.flags.has(flag)).count();
+        let count_with = |flag| self.messages.iter().filter(|message| message.flags.has(flag)).count();
         let count = match item {
             "MESSAGES" => self.messages.len(),
-            "UNSEEN" => self.messages.len() - with(Flags::SEEN),
-            "DELETED" => with(Flags::DELETED),
+            "UNSEEN" => self.messages.len() - count_with(Flags::SEEN),
+            "DELETED" => count_with(Flags::DELETED),
             "UIDNEXT" => self.last_uid as usize + 1,
             _ => return false,
         };
@@ -220,10 +222,10 @@ impl Mailbox {
     }
 
     fn matches(&self, shown: &[(MessageRef, Option<Flags>)], may_include_expunged: bool) -> bool {
-        let (mut found, mut nameless) = (0, 0);
+        let (mut found, mut without_uid) = (0, 0);
         for (which, flags) in shown {
             let MessageRef::Uid(uid) = which else {
-                nameless += 1;
+                without_uid += 1;
                 continue;
             };
             match self.get(*uid) {
@@ -233,7 +235,7 @@ impl Mailbox {
             }
         }
         let others = self.messages.len().saturating_sub(found);
-        others == nameless || may_include_expunged && others < nameless
+        others == without_uid || may_include_expunged && others < without_uid
     }
 }
 
@@ -250,8 +252,8 @@ fn is_below(name: &str, parent: &str) -> bool {
 }
 
 /// Returns all subsets of `items`.
-fn subsets<T: Copy>(all: &[T]) -> Vec<Vec<T>> {
-    all.iter().fold(vec![Vec::new()], |without, item| {
+fn subsets<T: Copy>(items: &[T]) -> Vec<Vec<T>> {
+    items.iter().fold(vec![Vec::new()], |without, item| {
         let with = without.iter().map(|some| [some.as_slice(), &[*item]].concat());
         with.chain(without.iter().cloned()).collect()
     })
@@ -279,12 +281,18 @@ impl Account {
     }
 
     fn get(&self, validity: u32) -> Option<&Mailbox> {
-        let found = self.mailboxes.values().find(|it| it.validity == Some(validity));
+        let found = self
+            .mailboxes
+            .values()
+            .find(|mailbox| mailbox.validity == Some(validity));
         found.map(Rc::as_ref)
     }
 
     fn get_mut(&mut self, validity: u32) -> Option<&mut Mailbox> {
-        let found = self.mailboxes.values_mut().find(|it| it.validity == Some(validity));
+        let found = self
+            .mailboxes
+            .values_mut()
+            .find(|mailbox| mailbox.validity == Some(validity));
         found.map(Rc::make_mut)
     }
 
@@ -316,7 +324,7 @@ impl Account {
             Claim::List(listed) => {
                 let names = self.mailboxes.keys().filter(|name| name.starts_with('m'));
                 let all = names.map(|name| (&**name, (self.kind(name), self.has_children(name))));
-                all.eq(listed.iter().map(|(name, said)| (name.as_str(), *said)))
+                all.eq(listed.iter().map(|(name, listed_entry)| (name.as_str(), *listed_entry)))
             }
             Claim::Deleted(validity) => self.is_deleted(*validity),
             Claim::UnlessDeleted(validity, claim) => self.is_deleted(*validity) || self.satisfies(claim),
@@ -329,26 +337,27 @@ impl Account {
             Claim::Snapshot {
                 validity,
                 messages,
-                may_include_expunged: holds_back,
+                may_include_expunged,
                 uid_next_min,
-            } => self
-                .get(*validity)
-                .is_some_and(|mailbox| mailbox.last_uid + 1 >= *uid_next_min && mailbox.matches(messages, *holds_back)),
+            } => self.get(*validity).is_some_and(|mailbox| {
+                mailbox.last_uid + 1 >= *uid_next_min && mailbox.matches(messages, *may_include_expunged)
+            }),
             _ => false,
         }
     }
 
     /// Returns the states that may follow a claim by the command at `command_span`. Empty if the claim is not possible now.
-    pub(super) fn successors(&self, claim: &Claim, by: Span) -> Vec<Self> {
-        let one = |state: Option<Self>| Vec::from_iter(state);
+    pub(super) fn successors(&self, claim: &Claim, command_span: Span) -> Vec<Self> {
+        let to_vec = |state: Option<Self>| Vec::from_iter(state);
         match claim {
-            Claim::Mailbox { name, validity, .. } => one(self
-                .learn_validity(name, *validity)
-                .filter(|next| next.satisfies(claim))),
-            Claim::Append(target, messages) => self.add(target, messages, by),
+            Claim::Mailbox { name, validity, .. } => to_vec(
+                self.learn_validity(name, *validity)
+                    .filter(|next| next.satisfies(claim)),
+            ),
+            Claim::Append(target, messages) => self.add(target, messages, command_span),
             Claim::Copy {
                 validity,
-                named,
+                requested_uids: named,
                 copied,
                 target,
                 moves,
@@ -361,7 +370,7 @@ impl Account {
                 if copied.as_ref().is_some_and(|copied| *copied != uids) {
                     return Vec::new();
                 }
-                let mut states = self.add(target, &messages, by);
+                let mut states = self.add(target, &messages, command_span);
                 for from in states
                     .iter_mut()
                     .filter(|_| *moves)
@@ -371,16 +380,16 @@ impl Account {
                 }
                 states
             }
-            Claim::Store(validity, uids, change) => one(self.store(*validity, uids, *change, by)),
+            Claim::Store(validity, uids, change) => to_vec(self.store(*validity, uids, *change, command_span)),
             Claim::StoreSome(validity, uids, change) => {
                 let uids: Vec<_> = uids.iter().map(|uid| (*uid, Precondition::Anything)).collect();
-                let store = |some: Vec<_>| self.store(*validity, &some, *change, by);
+                let store = |some: Vec<_>| self.store(*validity, &some, *change, command_span);
                 subsets(&uids).into_iter().filter_map(store).collect()
             }
-            Claim::Expunge(validity, among) => self.expunge(*validity, among.as_deref(), by),
-            Claim::Create(name) => one(self.create(name)),
-            Claim::Delete(name) => one(self.delete(name)),
-            Claim::Rename(from, to) => one(self.rename(from, to, by)),
+            Claim::Expunge(validity, among) => self.expunge(*validity, among.as_deref(), command_span),
+            Claim::Create(name) => to_vec(self.create(name)),
+            Claim::Delete(name) => to_vec(self.delete(name)),
+            Claim::Rename(from, to) => to_vec(self.rename(from, to, command_span)),
             _ => Vec::new(),
         }
     }
@@ -388,15 +397,15 @@ impl Account {
     /// Records the first sighting of a mailbox's UIDVALIDITY. No other mailbox may ever have had that value.
     fn learn_validity(&self, name: &str, validity: u32) -> Option<Self> {
         let mailbox = self.mailboxes.get(name)?;
-        let is_new = validity > mailbox.validity_above && !self.validities.contains(&validity);
+        let is_new = validity > mailbox.validity_floor && !self.validities.contains(&validity);
         let mut next = (is_new && mailbox.validity.is_none() && !mailbox.is_level).then(|| self.clone())?;
         let mailbox = Rc::make_mut(next.mailboxes.get_mut(name)?);
-        (mailbox.validity, mailbox.validity_above) = (Some(validity), 0);
+        (mailbox.validity, mailbox.validity_floor) = (Some(validity), 0);
         Rc::make_mut(&mut next.validities).insert(validity);
         Some(next)
     }
 
-    fn add(&self, target: &Target, messages: &[(Content, Flags)], by: Span) -> Vec<Self> {
+    fn add(&self, target: &Target, messages: &[(Content, Flags)], command_span: Span) -> Vec<Self> {
         let is_target = |name: &str, mailbox: &Mailbox| match target {
             Target::Reported(validity, uids) => {
                 let next = (mailbox.last_uid + 1..).take(messages.len());
@@ -407,7 +416,7 @@ impl Account {
         let targets = self.mailboxes.iter().filter(|(name, mailbox)| is_target(name, mailbox));
         let add = |(name, mailbox): (&Rc<str>, &Rc<Mailbox>)| {
             let (mut next, mut mailbox) = (self.clone(), mailbox.clone());
-            Rc::make_mut(&mut mailbox).add(messages, by);
+            Rc::make_mut(&mut mailbox).add(messages, command_span);
             next.mailboxes.insert(name.clone(), mailbox);
             next
         };
@@ -415,14 +424,14 @@ impl Account {
     }
 
     /// Expunged messages are skipped (RFC 2180, section 4.2).
-    fn store(&self, validity: u32, uids: &[(u32, Precondition)], change: Change, by: Span) -> Option<Self> {
+    fn store(&self, validity: u32, uids: &[(u32, Precondition)], change: Change, command_span: Span) -> Option<Self> {
         let mut next = self.clone();
         for message in &mut next.get_mut(validity)?.messages {
             match uids.iter().find(|(uid, _)| *uid == message.uid) {
                 None => {}
                 Some((_, Precondition::Gone)) => return None,
                 Some((_, Precondition::Flags(flags))) if *flags != message.flags => return None,
-                Some(_) => message.set_flags(change.apply(message.flags), by),
+                Some(_) => message.set_flags(change.apply(message.flags), command_span),
             }
         }
         Some(next)
@@ -431,17 +440,17 @@ impl Account {
     /// Removes only messages with `\Deleted`. Such messages may stay if the command that marked them had not ended when this
     /// EXPUNGE began. The messages that one such command marked are removed together or stay together. The exception is a message
     /// that lost an earlier `\Deleted` mark meanwhile: the EXPUNGE may remove it because of that earlier mark.
-    fn expunge(&self, validity: u32, among: Option<&[u32]>, by: Span) -> Vec<Self> {
+    fn expunge(&self, validity: u32, among: Option<&[u32]>, command_span: Span) -> Vec<Self> {
         let Some(mailbox) = self.get(validity) else {
             return Vec::new();
         };
         let is_named = |message: &Message| among.is_none_or(|uids| uids.contains(&message.uid));
         let mark = |message: &Message| {
-            let own_choice = (message.unmarked_at > by.begin).then_some(message.uid);
-            Some((message.marked_by.filter(|_| is_named(message))?, own_choice))
+            let independent_uid = (message.unmarked_at > command_span.begin).then_some(message.uid);
+            Some((message.marked_by.filter(|_| is_named(message))?, independent_uid))
         };
         let marks = mailbox.messages.iter().filter_map(mark);
-        let overlapping: BTreeSet<_> = marks.filter(|(mark, _)| mark.end > by.begin).collect();
+        let overlapping: BTreeSet<_> = marks.filter(|(mark, _)| mark.end > command_span.begin).collect();
         let expunge = |spared: Vec<_>| {
             let mut next = self.clone();
             let stays = |message: &Message| mark(message).is_none_or(|mark| spared.contains(&mark));
@@ -454,13 +463,13 @@ impl Account {
 
     fn new_mailbox(&self) -> Mailbox {
         Mailbox {
-            validity_above: self.validities.last().copied().unwrap_or(0),
+            validity_floor: self.validities.last().copied().unwrap_or(0),
             ..Mailbox::default()
         }
     }
 
     /// Creates a name and any missing parents (RFC 3501, section 6.3.3).
-    fn make(&mut self, name: &str) {
+    fn create_with_parents(&mut self, name: &str) {
         let new = Rc::new(self.new_mailbox());
         for end in name.match_indices('/').map(|(at, _)| at).chain([name.len()]) {
             self.mailboxes.entry(name[..end].into()).or_insert_with(|| new.clone());
@@ -479,7 +488,7 @@ impl Account {
 
     fn create(&self, name: &str) -> Option<Self> {
         let mut next = (self.kind(name) != Kind::Mailbox).then(|| self.clone())?;
-        next.make(name);
+        next.create_with_parents(name);
         Rc::make_mut(next.mailboxes.get_mut(name)?).is_level = false;
         Some(next)
     }
@@ -496,14 +505,17 @@ impl Account {
     }
 
     /// RFC 3501, section 6.3.5: children are renamed too. Renaming INBOX moves its messages, and INBOX remains.
-    fn rename(&self, from: &str, to: &str, by: Span) -> Option<Self> {
+    fn rename(&self, from: &str, to: &str, command_span: Span) -> Option<Self> {
         let is_possible = self.kind(from) != Kind::Nothing && self.kind(to) == Kind::Nothing;
         let mut next = is_possible.then(|| self.clone())?;
-        next.make(to);
+        next.create_with_parents(to);
         if from == "INBOX" {
-            let taken = std::mem::take(&mut Rc::make_mut(next.mailboxes.get_mut(from)?).messages);
-            let messages: Vec<_> = taken.iter().map(|message| (message.content, message.flags)).collect();
-            Rc::make_mut(next.mailboxes.get_mut(to)?).add(&messages, by);
+            let moved_messages = std::mem::take(&mut Rc::make_mut(next.mailboxes.get_mut(from)?).messages);
+            let messages: Vec<_> = moved_messages
+                .iter()
+                .map(|message| (message.content, message.flags))
+                .collect();
+            Rc::make_mut(next.mailboxes.get_mut(to)?).add(&messages, command_span);
             return Some(next);
         }
         for name in self

@@ -29,33 +29,33 @@ pub(super) enum CommandBias {
 /// Workload settings shared by all clients of a run.
 pub(super) struct WorkloadMix {
     /// The mailbox that the clients use most.
-    pub(super) favourite: &'static str,
+    pub(super) favourite_mailbox: &'static str,
     /// One command in this many is CREATE, DELETE or RENAME.
-    pub(super) names_one_in: u32,
+    pub(super) name_change_one_in: u32,
     /// How many of [`Flags::NAMES`] the clients use.
     pub(super) flag_kinds: usize,
-    pub(super) habit: CommandBias,
+    pub(super) bias: CommandBias,
     /// The number of message contents generated so far.
-    pub(super) contents: Cell<u32>,
+    pub(super) content_count: Cell<u32>,
 }
 
 /// The random choices of one client.
 pub(super) struct CommandChooser<'a> {
     pub(super) rng: StdRng,
-    pub(super) taste: &'a WorkloadMix,
+    pub(super) mix: &'a WorkloadMix,
 }
 
 impl CommandChooser<'_> {
-    pub(super) fn below(&mut self, bound: u32) -> u32 {
+    pub(super) fn random_below(&mut self, bound: u32) -> u32 {
         self.rng.random_range(0..bound)
     }
 
     pub(super) fn one_in(&mut self, bound: u32) -> bool {
-        self.below(bound) == 0
+        self.random_below(bound) == 0
     }
 
-    pub(super) fn dialect(&mut self) -> Extensions {
-        let tracking = self.below(4);
+    pub(super) fn choose_extensions(&mut self) -> Extensions {
+        let tracking = self.random_below(4);
         Extensions {
             rev2: self.one_in(3),
             condstore: tracking >= 2 || self.one_in(4),
@@ -63,23 +63,23 @@ impl CommandChooser<'_> {
         }
     }
 
-    fn own_name(&mut self) -> String {
+    fn user_mailbox_name(&mut self) -> String {
         let choices = if self.one_in(2) { 2 } else { NAMES.len() };
         NAMES[self.rng.random_range(0..choices)].to_owned()
     }
 
     fn name(&mut self) -> String {
-        match self.below(8) {
-            0..5 => self.taste.favourite.to_owned(),
+        match self.random_below(8) {
+            0..5 => self.mix.favourite_mailbox.to_owned(),
             5 => "INBOX".to_owned(),
-            _ => self.own_name(),
+            _ => self.user_mailbox_name(),
         }
     }
 
     fn flag(&mut self) -> Flags {
         match self.one_in(4) {
             true => Flags::DELETED,
-            false => Flags(1 << self.rng.random_range(0..self.taste.flag_kinds)),
+            false => Flags(1 << self.rng.random_range(0..self.mix.flag_kinds)),
         }
     }
 
@@ -89,7 +89,7 @@ impl CommandChooser<'_> {
 
     pub(super) fn append(&mut self, name: String, count: u32) -> Command {
         let message = |_| {
-            let content = Content(self.taste.contents.replace(self.taste.contents.get() + 1));
+            let content = Content(self.mix.content_count.replace(self.mix.content_count.get() + 1));
             (content, if self.one_in(2) { self.flags() } else { Flags::default() })
         };
         Command::Append(name, (0..count).map(message).collect())
@@ -107,16 +107,16 @@ impl CommandChooser<'_> {
     /// Picks up to three messages of a non-empty view.
     fn pick_few(&mut self, view: &View) -> Set {
         let by_uid = self.one_in(2);
-        let number = |at: u32| match by_uid {
-            true => view.entries[at as usize].uid.unwrap_or(1),
-            false => at + 1,
+        let number = |index: u32| match by_uid {
+            true => view.entries[index as usize].uid.unwrap_or(1),
+            false => index + 1,
         };
-        let first = self.below(view.len());
-        let last = (first + self.below(2)).min(view.len() - 1);
+        let first = self.random_below(view.len());
+        let last = (first + self.random_below(2)).min(view.len() - 1);
         let mut ranges = vec![(number(first), Some(number(last)))];
         if self.one_in(4) {
             // Such a UID may be gone.
-            let other = 1 + self.below(number(view.len() - 1));
+            let other = 1 + self.random_below(number(view.len() - 1));
             ranges.push((other, Some(other)));
         }
         Set { by_uid, ranges }
@@ -131,19 +131,19 @@ impl CommandChooser<'_> {
     }
 
     pub(super) fn next(&mut self, connection: &Connection, caches: &BTreeMap<String, Cache>) -> Command {
-        if self.one_in(self.taste.names_one_in) {
+        if self.one_in(self.mix.name_change_one_in) {
             return self.change_names();
         }
         if let Some(view) = connection.view.as_ref().filter(|view| !view.entries.is_empty())
             && self.one_in(2)
         {
-            match self.taste.habit {
+            match self.mix.bias {
                 CommandBias::None => {}
-                CommandBias::Store => return self.store(view, connection.dialect),
+                CommandBias::Store => return self.store(view, connection.extensions),
                 CommandBias::Copy | CommandBias::Leave => return self.copy(view),
             }
         }
-        match (self.below(40), &connection.view) {
+        match (self.random_below(40), &connection.view) {
             (0..2, _) => Command::Status(self.name()),
             (2, _) => Command::List,
             (3..8, _) => {
@@ -157,13 +157,13 @@ impl CommandChooser<'_> {
             (15, _) => Command::Idle,
             (16..18, _) => Command::Expunge(None),
             (_, Some(view)) if view.entries.is_empty() => self.append(view.name.clone(), 2),
-            (_, Some(view)) => self.on_messages(view, connection.dialect),
+            (_, Some(view)) => self.message_command(view, connection.extensions),
         }
     }
 
     fn change_names(&mut self) -> Command {
-        let (from, to) = (self.own_name(), self.own_name());
-        match self.below(10) {
+        let (from, to) = (self.user_mailbox_name(), self.user_mailbox_name());
+        match self.random_below(10) {
             0..2 => Command::Delete(from),
             2 => Command::Rename("INBOX".to_owned(), to),
             3..6 if !to.starts_with(&from) => Command::Rename(from, to),
@@ -171,9 +171,9 @@ impl CommandChooser<'_> {
         }
     }
 
-    fn on_messages(&mut self, view: &View, dialect: Extensions) -> Command {
-        match self.below(22) {
-            0 if dialect.condstore => {
+    fn message_command(&mut self, view: &View, extensions: Extensions) -> Command {
+        match self.random_below(22) {
+            0 if extensions.condstore => {
                 let (by_uid, ranges) = (true, vec![(1, None)]);
                 Command::Fetch(Set { by_uid, ranges }, Items::ChangedSince(view.first_modseq))
             }
@@ -182,44 +182,48 @@ impl CommandChooser<'_> {
             4 => Command::Fetch(self.pick_few(view), Items::Body),
             5..8 => Command::Search {
                 by_uid: self.one_in(2),
-                key: match self.below(5) {
+                key: match self.random_below(5) {
                     0 => Key::Within(self.pick_set(view)),
-                    1 => Key::Subject(Content(self.below(self.taste.contents.get().max(1)))),
+                    1 => Key::Subject(Content(self.random_below(self.mix.content_count.get().max(1)))),
                     _ => Key::Flag(self.flag(), self.one_in(2)),
                 },
                 is_extended: self.one_in(3),
             },
             8..12 => self.copy(view),
             12 => Command::Expunge(Some(self.pick_few(view)).filter(|set| set.by_uid)),
-            _ => self.store(view, dialect),
+            _ => self.store(view, extensions),
         }
     }
 
     fn copy(&mut self, view: &View) -> Command {
         Command::Copy {
             set: self.pick_few(view),
-            to: if self.one_in(3) { self.own_name() } else { self.name() },
+            to: if self.one_in(3) {
+                self.user_mailbox_name()
+            } else {
+                self.name()
+            },
             moves: view.len() >= MOVE_THRESHOLD || self.one_in(2),
         }
     }
 
-    fn store(&mut self, view: &View, dialect: Extensions) -> Command {
-        let is_conditional = dialect.condstore && self.one_in(3);
+    fn store(&mut self, view: &View, extensions: Extensions) -> Command {
+        let is_conditional = extensions.condstore && self.one_in(3);
         let set = if is_conditional {
             self.pick_few(view)
         } else {
             self.pick_set(view)
         };
-        let known = view.named(&set).first().and_then(|entry| entry.version);
+        let known_version = view.entries_in(&set).first().and_then(|entry| entry.version);
         Command::Store {
             set,
-            change: match self.below(5) {
+            change: match self.random_below(5) {
                 0 => Change::Replace(self.flags()),
                 1 | 2 => Change::Remove(self.flags()),
                 _ => Change::Add(self.flags()),
             },
             is_silent: self.one_in(2),
-            unchanged_since: is_conditional.then(|| known.map_or(view.modseq, |(modseq, _)| modseq)),
+            unchanged_since: is_conditional.then(|| known_version.map_or(view.modseq, |(modseq, _)| modseq)),
         }
     }
 }

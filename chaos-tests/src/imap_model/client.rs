@@ -26,9 +26,9 @@ use super::{InjectedBug, Report, Rule, Violation};
 pub(super) const NODES: usize = 3;
 const CLIENTS: usize = 4;
 /// The number of commands that each client chooses. A client sends additional commands to log in and to learn UIDs.
-const TURNS: usize = 16;
+const COMMANDS_PER_CLIENT: usize = 16;
 /// The number of commands that all clients of a run choose.
-pub(super) const TURNS_OF_RUN: usize = CLIENTS * TURNS;
+pub(super) const COMMANDS_PER_RUN: usize = CLIENTS * COMMANDS_PER_CLIENT;
 /// Longer than all server timeouts that can apply to one command.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long a client retries to log in, or to read the account at the end.
@@ -47,7 +47,7 @@ pub(super) trait Servers {
     /// Returns the time since an arbitrary start.
     fn now(&self) -> Duration;
     /// Called after each command that a client has chosen.
-    fn count_turn(&self) {}
+    fn count_command(&self) {}
 }
 
 /// One run: its clients and their shared history.
@@ -55,46 +55,52 @@ pub(super) struct Run<'a, S> {
     servers: &'a S,
     seed: u64,
     user: String,
-    lie: Option<InjectedBug>,
-    taste: WorkloadMix,
+    injected_bug: Option<InjectedBug>,
+    mix: WorkloadMix,
     history: RefCell<History>,
 }
 
 impl<'a, S: Servers> Run<'a, S> {
     /// `user` is a new account with the password `demo`. If `is_fault_free`, no faults are injected into the servers.
-    pub(super) fn new(servers: &'a S, seed: u64, user: String, is_calm: bool, lie: Option<InjectedBug>) -> Self {
+    pub(super) fn new(
+        servers: &'a S,
+        seed: u64,
+        user: String,
+        is_fault_free: bool,
+        injected_bug: Option<InjectedBug>,
+    ) -> Self {
         let mut rng = StdRng::seed_from_u64(seed);
         Self {
             servers,
             seed,
             user,
-            lie,
-            taste: WorkloadMix {
-                favourite: if rng.random_ratio(2, 3) { "INBOX" } else { "m1" },
-                names_one_in: [5, 15, 50][rng.random_range(0..3)],
+            injected_bug,
+            mix: WorkloadMix {
+                favourite_mailbox: if rng.random_ratio(2, 3) { "INBOX" } else { "m1" },
+                name_change_one_in: [5, 15, 50][rng.random_range(0..3)],
                 flag_kinds: [2, 2, Flags::NAMES.len()][rng.random_range(0..3)],
-                habit: [
+                bias: [
                     CommandBias::None,
                     CommandBias::Store,
                     CommandBias::Copy,
                     CommandBias::Leave,
                 ][rng.random_range(0..4)],
-                contents: Cell::new(0),
+                content_count: Cell::new(0),
             },
-            history: RefCell::new(History::new(is_calm)),
+            history: RefCell::new(History::new(is_fault_free)),
         }
     }
 
     fn client(&self, number: usize) -> Client<'_, S> {
-        let mut choice = CommandChooser {
+        let mut chooser = CommandChooser {
             rng: StdRng::seed_from_u64(self.seed ^ ((number as u64 + 1) << 48)),
-            taste: &self.taste,
+            mix: &self.mix,
         };
         Client {
             run: self,
             number,
-            dialect: choice.dialect(),
-            choice,
+            extensions: chooser.choose_extensions(),
+            chooser,
             node: number,
             link: None,
             caches: BTreeMap::new(),
@@ -105,7 +111,7 @@ impl<'a, S: Servers> Run<'a, S> {
         let mut client = self.client(CLIENTS);
         client.log_in().await;
         client.execute(Command::Create("m1".to_owned())).await;
-        let append = client.choice.append(self.taste.favourite.to_owned(), 4);
+        let append = client.chooser.append(self.mix.favourite_mailbox.to_owned(), 4);
         client.execute(append).await;
         client.disconnect("leaves");
     }
@@ -116,24 +122,24 @@ impl<'a, S: Servers> Run<'a, S> {
 
     /// Reads all mailboxes, so that every change is observed. All faults must have ended.
     pub(super) async fn audit(&self) {
-        let (mut client, end) = (self.client(CLIENTS + 1), self.servers.now() + RETRY_TIMEOUT);
-        while client.log_in().await && client.read_all().await.is_none() && self.is_in_time(end) {
+        let (mut client, deadline) = (self.client(CLIENTS + 1), self.servers.now() + RETRY_TIMEOUT);
+        while client.log_in().await && client.read_all().await.is_none() && self.check_deadline(deadline) {
             client.disconnect("begins anew");
             self.servers.sleep(RETRY_DELAY).await;
         }
     }
 
     /// Counts a fault, and records it in the transcript.
-    pub(super) fn note_fault(&self, kind: &'static str, details: &str) {
+    pub(super) fn record_fault(&self, kind: &'static str, details: &str) {
         let history = &mut *self.history.borrow_mut();
         history.report.count(kind);
         history.note(self.servers.now(), format!("-- {kind} {details}"));
     }
 
-    fn is_in_time(&self, end: Duration) -> bool {
+    fn check_deadline(&self, deadline: Duration) -> bool {
         let history = &mut *self.history.borrow_mut();
         history.record_breach(required(
-            (self.servers.now() < end).then_some(()),
+            (self.servers.now() < deadline).then_some(()),
             Rule::Answer,
             "service in time",
         ));
@@ -150,14 +156,14 @@ struct Link<S> {
     input: Vec<u8>,
     model: Connection,
     /// The names of all LIST responses.
-    listed: Vec<String>,
+    listed_names: Vec<String>,
 }
 
 struct Client<'a, S: Servers> {
     run: &'a Run<'a, S>,
     number: usize,
-    dialect: Extensions,
-    choice: CommandChooser<'a>,
+    extensions: Extensions,
+    chooser: CommandChooser<'a>,
     node: usize,
     link: Option<Link<S::Stream>>,
     /// The QRESYNC caches, by mailbox name.
@@ -165,39 +171,35 @@ struct Client<'a, S: Servers> {
 }
 
 impl<S: Servers> Client<'_, S> {
-    fn millis(&mut self, bound: u32) -> Duration {
-        Duration::from_micros(self.choice.below(bound * 1_000).into())
+    fn random_duration(&mut self, bound: u32) -> Duration {
+        Duration::from_micros(self.chooser.random_below(bound * 1_000).into())
     }
 
     async fn run_commands(mut self) {
-        for _ in 0..TURNS {
+        for _ in 0..COMMANDS_PER_CLIENT {
             if self.log_in().await {
-                self.take_turn().await;
+                self.run_one_command().await;
             }
-            self.run.servers.count_turn();
+            self.run.servers.count_command();
         }
         // The final command checks that the client's copy is still correct.
         self.execute(Command::Noop).await;
         self.disconnect("leaves");
     }
 
-    async fn take_turn(&mut self) {
-        let pause = self.millis(6);
+    async fn run_one_command(&mut self) {
+        let pause = self.random_duration(6);
         self.read_responses(pause, |_| false).await;
         let Some(link) = &self.link else { return };
-        let command = self.choice.next(&link.model, &self.caches);
-        if self.choice.one_in(CUT_ONE_IN) {
+        let command = self.chooser.next(&link.model, &self.caches);
+        if self.chooser.one_in(CUT_ONE_IN) {
             return self.cut_during(command).await;
         }
         self.execute(command).await;
         self.fetch_new_uids().await;
         // A QRESYNC client leaves and returns, as a phone does.
-        let leaves_one_in = if self.run.taste.habit == CommandBias::Leave {
-            2
-        } else {
-            12
-        };
-        if self.dialect.qresync && self.choice.one_in(leaves_one_in) {
+        let leaves_one_in = if self.run.mix.bias == CommandBias::Leave { 2 } else { 12 };
+        if self.extensions.qresync && self.chooser.one_in(leaves_one_in) {
             self.disconnect("leaves");
         }
     }
@@ -208,13 +210,13 @@ impl<S: Servers> Client<'_, S> {
             && let Some(view) = &model.view
         {
             let command = match view.first_without_uid() {
-                _ if model.may_have_left => Command::Unselect,
+                _ if model.may_be_deselected => Command::Unselect,
                 Some(first) => {
                     let (by_uid, ranges) = (false, vec![(first, Some(view.len()))]);
                     Command::Fetch(Set { by_uid, ranges }, Items::Uid)
                 }
                 None => {
-                    let cache = view.cache().filter(|_| self.dialect.qresync);
+                    let cache = view.cache().filter(|_| self.extensions.qresync);
                     self.caches.extend(cache.map(|cache| (view.name.clone(), cache)));
                     return;
                 }
@@ -226,21 +228,23 @@ impl<S: Servers> Client<'_, S> {
     /// Connects to another node unless the client is connected. Returns `false` if the run has failed.
     async fn log_in(&mut self) -> bool {
         let run = self.run;
-        let end = run.servers.now() + RETRY_TIMEOUT;
-        while run.is_in_time(end) {
+        let deadline = run.servers.now() + RETRY_TIMEOUT;
+        while run.check_deadline(deadline) {
             if self.link.is_some() {
                 return true;
             }
-            self.node = (self.node + 1 + usize::from(self.choice.one_in(2))) % NODES;
+            self.node = (self.node + 1 + usize::from(self.chooser.one_in(2))) % NODES;
             self.link = run.servers.connect(self.node).await.map(|stream| Link {
                 stream,
                 input: Vec::new(),
                 model: Connection::new(format!("c{}@n{}", self.number + 1, self.node + 1)),
-                listed: Vec::new(),
+                listed_names: Vec::new(),
             });
             self.await_answer(|model| model.is_greeted).await;
-            let is_in = self.execute(Command::Login(run.user.clone())).await;
-            if !is_in || self.dialect != Extensions::default() && !self.execute(Command::Enable(self.dialect)).await {
+            let is_logged_in = self.execute(Command::Login(run.user.clone())).await;
+            if !is_logged_in
+                || self.extensions != Extensions::default() && !self.execute(Command::Enable(self.extensions)).await
+            {
                 self.disconnect("tries another node");
                 run.servers.sleep(RETRY_DELAY).await;
             }
@@ -251,7 +255,7 @@ impl<S: Servers> Client<'_, S> {
     /// Lists all mailboxes and fetches all their messages. Returns `None` if a command has failed.
     async fn read_all(&mut self) -> Option<()> {
         self.execute(Command::List).await.then_some(())?;
-        let names = std::mem::take(&mut self.link.as_mut()?.listed);
+        let names = std::mem::take(&mut self.link.as_mut()?.listed_names);
         for name in names.into_iter().chain(["INBOX".to_owned()]) {
             let (is_read_only, cache) = (true, None);
             let (by_uid, ranges) = (true, vec![(1, None)]);
@@ -277,8 +281,8 @@ impl<S: Servers> Client<'_, S> {
         if is_idle {
             self.await_answer(|model| model.is_idling() || model.pending.is_none())
                 .await;
-            let is_long = self.run.history.borrow().is_fault_free && self.choice.one_in(4);
-            let time = self.millis(50) + if is_long { PUSH_TIMEOUT * 2 } else { Duration::ZERO };
+            let is_long = self.run.history.borrow().is_fault_free && self.chooser.one_in(4);
+            let time = self.random_duration(50) + if is_long { PUSH_TIMEOUT * 2 } else { Duration::ZERO };
             self.read_responses(time, |model| model.pending.is_none()).await;
             if let Some(link) = self.link.as_ref().filter(|link| link.model.is_idling()) {
                 link.model
@@ -293,8 +297,8 @@ impl<S: Servers> Client<'_, S> {
     /// Cuts the connection in the middle of a command, or soon after it.
     async fn cut_during(&mut self, command: Command) {
         let Some(line) = self.begin(command) else { return };
-        if self.choice.one_in(4) {
-            let sent = self.choice.rng.random_range(0..line.len());
+        if self.chooser.one_in(4) {
+            let sent = self.chooser.rng.random_range(0..line.len());
             if let Some(link) = &mut self.link {
                 link.model.withdraw(&mut self.run.history.borrow_mut());
             }
@@ -302,7 +306,7 @@ impl<S: Servers> Client<'_, S> {
             return self.disconnect(&format!("cuts the connection after {sent} octets"));
         }
         self.send(&format!("{line}\r\n")).await;
-        let time = self.millis(4);
+        let time = self.random_duration(4);
         self.read_responses(time, |model| model.pending.is_none()).await;
         self.disconnect("cuts the connection");
     }
@@ -324,9 +328,9 @@ impl<S: Servers> Client<'_, S> {
         }
     }
 
-    async fn await_answer(&mut self, is_enough: fn(&Connection) -> bool) {
-        self.read_responses(REPLY_TIMEOUT, is_enough).await;
-        if self.link.as_ref().is_some_and(|link| !is_enough(&link.model)) {
+    async fn await_answer(&mut self, is_done: fn(&Connection) -> bool) {
+        self.read_responses(REPLY_TIMEOUT, is_done).await;
+        if self.link.as_ref().is_some_and(|link| !is_done(&link.model)) {
             self.disconnect("waits no longer");
             self.run
                 .history
@@ -336,24 +340,24 @@ impl<S: Servers> Client<'_, S> {
     }
 
     /// Passes responses to the model until `is_done` holds, the time expires, or the connection ends.
-    async fn read_responses(&mut self, time: Duration, is_enough: fn(&Connection) -> bool) {
+    async fn read_responses(&mut self, time: Duration, is_done: fn(&Connection) -> bool) {
         let run = self.run;
-        let mut over = pin!(run.servers.sleep(time));
+        let mut timer = pin!(run.servers.sleep(time));
         while let Some(link) = &mut self.link {
-            if link.model.has_said_bye || run.history.borrow().has_failed() {
+            if link.model.has_received_bye || run.history.borrow().has_failed() {
                 return self.disconnect("leaves");
             }
-            if is_enough(&link.model) {
+            if is_done(&link.model) {
                 return;
             }
-            if let Some(length) = response::length(&link.input) {
+            if let Some(length) = response::complete_length(&link.input) {
                 let line = String::from_utf8_lossy(&link.input[..length - 2]).into_owned();
                 link.input.drain(..length);
-                link.receive_line(line, run.lie, run.servers.now(), &mut run.history.borrow_mut());
+                link.receive_line(line, run.injected_bug, run.servers.now(), &mut run.history.borrow_mut());
                 continue;
             }
             link.input.reserve(4_096);
-            let is_open = match select(pin!(link.stream.read_buf(&mut link.input)), over.as_mut()).await {
+            let is_open = match select(pin!(link.stream.read_buf(&mut link.input)), timer.as_mut()).await {
                 Either::Left((read, _)) => matches!(read, Ok(1..)),
                 Either::Right(_) => return,
             };
@@ -365,26 +369,28 @@ impl<S: Servers> Client<'_, S> {
         }
     }
 
-    fn disconnect(&mut self, why: &str) {
+    fn disconnect(&mut self, reason: &str) {
         if let Some(mut link) = self.link.take() {
             let history = &mut *self.run.history.borrow_mut();
-            link.model.note(self.run.servers.now(), why, history);
+            link.model.note(self.run.servers.now(), reason, history);
             link.model.end(history);
         }
     }
 }
 
 impl<S> Link<S> {
-    fn receive_line(&mut self, line: String, lie: Option<InjectedBug>, time: Duration, history: &mut History) {
+    fn receive_line(&mut self, line: String, injected_bug: Option<InjectedBug>, time: Duration, history: &mut History) {
         let command = self.model.pending.as_ref().map(|pending| &pending.command);
         if matches!(command, Some(Command::List))
             && let Some(Response::List(name, attributes)) = response::parse(&line)
-            && !attributes.iter().any(|it| it == "\\NOSELECT" || it == "\\NONEXISTENT")
+            && !attributes
+                .iter()
+                .any(|attribute| attribute == "\\NOSELECT" || attribute == "\\NONEXISTENT")
         {
-            self.listed.push(name);
+            self.listed_names.push(name);
         }
-        let lines = match lie {
-            Some(lie) => lie.falsify(line, command),
+        let lines = match injected_bug {
+            Some(injected_bug) => injected_bug.falsify(line, command),
             None => vec![line],
         };
         for line in lines {

@@ -20,7 +20,10 @@ impl Extensions {
             (self.condstore && !self.qresync, "CONDSTORE"),
             (self.qresync, "QRESYNC"),
         ];
-        all.into_iter().filter(|(is, _)| *is).map(|(_, name)| name).collect()
+        all.into_iter()
+            .filter(|(is_enabled, _)| *is_enabled)
+            .map(|(_, name)| name)
+            .collect()
     }
 }
 
@@ -81,7 +84,7 @@ impl Content {
     }
 
     /// Parses a message text. Returns `None` if no client has sent such a text.
-    pub(super) fn of(text: &str) -> Option<Self> {
+    pub(super) fn parse(text: &str) -> Option<Self> {
         let (number, _) = text.strip_prefix("Subject: m")?.split_once('x')?;
         Some(Self(number.parse().ok()?)).filter(|content| content.text() == text)
     }
@@ -228,29 +231,29 @@ impl Command {
     }
 
     /// Whether sequence numbers must not change while the command runs (RFC 3501, section 7.4.1; RFC 7162, section 3.2.10.2).
-    pub(super) fn keeps_numbers(&self, dialect: Extensions) -> bool {
+    pub(super) fn forbids_renumbering(&self, extensions: Extensions) -> bool {
         match self {
             Self::Search {
                 key: Key::Within(set), ..
-            } if dialect.qresync && !set.by_uid => true,
+            } if extensions.qresync && !set.by_uid => true,
             Self::Fetch(..) | Self::Store { .. } | Self::Search { .. } => !self.is_by_uid(),
             _ => false,
         }
     }
 
     /// Returns the command text without tag and line ending.
-    pub(super) fn text(&self, dialect: Extensions) -> String {
+    pub(super) fn text(&self, extensions: Extensions) -> String {
         let uid = if self.is_by_uid() { "UID " } else { "" };
-        let text = format!("{uid}{} {}", self.name(), self.arguments(dialect));
+        let text = format!("{uid}{} {}", self.name(), self.arguments(extensions));
         text.trim_end_matches(' ').to_owned()
     }
 
-    fn arguments(&self, dialect: Extensions) -> String {
-        let when = |is: bool, text: &'static str| if is { text } else { "" };
+    fn arguments(&self, extensions: Extensions) -> String {
+        let text_if = |is: bool, text: &'static str| if is { text } else { "" };
         match self {
             Self::Close | Self::Unselect | Self::Noop | Self::Idle | Self::Expunge(None) => String::new(),
             Self::Login(user) => format!("{user} demo"),
-            Self::Enable(dialect) => dialect.names().join(" "),
+            Self::Enable(extensions) => extensions.names().join(" "),
             Self::Select { name, cache: None, .. } | Self::Create(name) | Self::Delete(name) => name.clone(),
             Self::Select {
                 name,
@@ -262,14 +265,14 @@ impl Command {
                 format!("{line} {flags:?} {{{}+}}\r\n{text}", text.len())
             }),
             Self::Fetch(set, items) => {
-                let modseq = when(dialect.condstore, " MODSEQ");
+                let modseq = text_if(extensions.condstore, " MODSEQ");
                 match items {
                     Items::Uid => format!("{set} (UID)"),
                     Items::Flags => format!("{set} (FLAGS{modseq})"),
                     Items::Peek => format!("{set} (FLAGS{modseq} BODY.PEEK[])"),
                     Items::Body => format!("{set} (FLAGS{modseq} BODY[])"),
                     Items::ChangedSince(since) => {
-                        let vanished = when(dialect.qresync, " VANISHED");
+                        let vanished = text_if(extensions.qresync, " VANISHED");
                         format!("{set} (FLAGS) (CHANGEDSINCE {since}{vanished})")
                     }
                 }
@@ -286,17 +289,20 @@ impl Command {
                     Change::Remove(flags) => ("-", flags),
                     Change::Replace(flags) => ("", flags),
                 };
-                format!("{set}{condition} {sign}FLAGS{} {flags:?}", when(*is_silent, ".SILENT"))
+                format!(
+                    "{set}{condition} {sign}FLAGS{} {flags:?}",
+                    text_if(*is_silent, ".SILENT")
+                )
             }
             Self::Search { key, is_extended, .. } => {
-                format!("{}{}", when(*is_extended, "RETURN (MIN MAX COUNT ALL) "), key.text())
+                format!("{}{}", text_if(*is_extended, "RETURN (MIN MAX COUNT ALL) "), key.text())
             }
             Self::Copy { set, to, .. } => format!("{set} {to}"),
             Self::Expunge(Some(set)) => set.to_string(),
             Self::Status(name) => {
                 let (deleted, modseq) = (
-                    when(dialect.rev2, " DELETED"),
-                    when(dialect.condstore, " HIGHESTMODSEQ"),
+                    text_if(extensions.rev2, " DELETED"),
+                    text_if(extensions.condstore, " HIGHESTMODSEQ"),
                 );
                 format!("{name} (MESSAGES UIDNEXT UIDVALIDITY UNSEEN{deleted}{modseq})")
             }

@@ -31,7 +31,7 @@ impl Connection {
                 self.check_ok(&mut pending, code, history)?;
             }
             Status::No => self.check_rejection(&pending, code, history)?,
-            Status::Bad if self.may_have_left => (self.view, self.may_have_left) = (None, false),
+            Status::Bad if self.may_be_deselected => (self.view, self.may_be_deselected) = (None, false),
             Status::Bad | Status::Bye => return required(None, Rule::Answer, "OK or NO"),
         }
         let Some(view) = &mut self.view else { return Ok(()) };
@@ -42,7 +42,7 @@ impl Connection {
         let highest = codes.next_back().and_then(|code| code.number(0));
         let before = view.modseq;
         require!(
-            highest.is_none_or(|it| it >= before),
+            highest.is_none_or(|modseq| modseq >= before),
             ModSeq,
             "HIGHESTMODSEQ falls from {before}"
         );
@@ -62,13 +62,15 @@ impl Connection {
                 return Ok(());
             }
             (_, command, _) if is_read_only && changes_selected(command) => return Ok(()),
-            ("NONEXISTENT", Command::Select { name: it, .. } | Command::Status(it), _)
-            | ("TRYCREATE", Command::Append(it, _), _) => name(it, NO_MAILBOX),
+            ("NONEXISTENT", Command::Select { name: mailbox, .. } | Command::Status(mailbox), _)
+            | ("TRYCREATE", Command::Append(mailbox, _), _) => name(mailbox, NO_MAILBOX),
             ("TRYCREATE", Command::Copy { to, .. }, _) => Claim::Name(to.clone(), NO_MAILBOX, validity),
-            ("NONEXISTENT", Command::Delete(it) | Command::Rename(it, _), _) => name(it, &[Kind::Nothing]),
-            ("HASCHILDREN", Command::Delete(it), _) => name(it, &[Kind::Level]),
-            ("ALREADYEXISTS", Command::Create(it), _) => name(it, &[Kind::Mailbox]),
-            ("ALREADYEXISTS", Command::Rename(_, it), _) => name(it, &[Kind::Level, Kind::Mailbox]),
+            ("NONEXISTENT", Command::Delete(mailbox) | Command::Rename(mailbox, _), _) => {
+                name(mailbox, &[Kind::Nothing])
+            }
+            ("HASCHILDREN", Command::Delete(mailbox), _) => name(mailbox, &[Kind::Level]),
+            ("ALREADYEXISTS", Command::Create(mailbox), _) => name(mailbox, &[Kind::Mailbox]),
+            ("ALREADYEXISTS", Command::Rename(_, mailbox), _) => name(mailbox, &[Kind::Level, Kind::Mailbox]),
             ("EXPUNGEISSUED", Command::Copy { set, .. }, Some(validity)) if !set.by_uid => {
                 Claim::Gone(validity, pending.uids())
             }
@@ -88,15 +90,15 @@ impl Connection {
         };
         match pending.command.clone() {
             Command::Login(_) => self.capabilities = code.arguments.clone(),
-            Command::Enable(dialect) => {
-                for name in dialect.names() {
+            Command::Enable(extensions) => {
+                for name in extensions.names() {
                     let has_name = |names: &[String]| names.iter().any(|it| it.eq_ignore_ascii_case(name));
-                    let mut heard = pending.received.iter();
-                    let is_enabled = heard.any(|it| matches!(it, Response::Enabled(names) if has_name(names)));
+                    let mut responses = pending.received.iter();
+                    let is_enabled = responses.any(|it| matches!(it, Response::Enabled(names) if has_name(names)));
                     require!(is_enabled && has_name(&self.capabilities), Answer, "{name} is missing");
                     history.report.count(name);
                 }
-                self.dialect = dialect;
+                self.extensions = extensions;
             }
             Command::Select {
                 name,
@@ -107,7 +109,7 @@ impl Connection {
                 require!(code.name == expected, Answer, "{expected} is missing");
                 self.select(pending, name, is_read_only, cache, history)?;
             }
-            Command::Unselect => (self.view, self.may_have_left) = (None, false),
+            Command::Unselect => (self.view, self.may_be_deselected) = (None, false),
             Command::Close => {
                 if let Some(view) = self.view.take().filter(|view| !view.is_read_only) {
                     history.claim(Rule::Change, begin, None, Claim::Expunge(view.validity, None));
@@ -117,18 +119,18 @@ impl Connection {
             Command::Rename(from, to) => change_names(Claim::Rename(from, to)),
             Command::Delete(name) => {
                 change_names(Claim::Delete(name));
-                self.may_have_left = self.view.is_some();
+                self.may_be_deselected = self.view.is_some();
             }
-            Command::List => list(pending, history)?,
+            Command::List => check_list(pending, history)?,
             Command::Status(name) => self.status(pending, name, history)?,
             Command::Append(name, messages) => {
-                let told = code.number(0).zip(code.set(1)).filter(|_| code.name == "APPENDUID");
-                let (validity, uids) = required(told, Rule::Answer, "APPENDUID")?;
-                let named = history.claim(Rule::Names, begin, None, mailbox(name, validity, u32::MAX));
+                let append_uid = code.number(0).zip(code.set(1)).filter(|_| code.name == "APPENDUID");
+                let (validity, uids) = required(append_uid, Rule::Answer, "APPENDUID")?;
+                let name_step = history.claim(Rule::Names, begin, None, mailbox_claim(name, validity, u32::MAX));
                 let append = Claim::Append(Target::Reported(validity, uids), messages);
-                let step = history.claim(Rule::Change, begin, Some(named), append);
+                let step = history.claim(Rule::Change, begin, Some(name_step), append);
                 if let Some(view) = self.view.as_ref().filter(|view| view.validity == validity) {
-                    shows_own_change(view, pending, step, self.dialect, history);
+                    claim_own_change_visible(view, pending, step, self.extensions, history);
                 }
             }
             _ if self.view.is_some() => self.check_ok_in_mailbox(pending, code, history)?,
@@ -138,7 +140,7 @@ impl Connection {
     }
 
     fn check_ok_in_mailbox(&mut self, pending: &Pending, code: &Code, history: &mut History) -> Result<(), Breach> {
-        let (begin, dialect) = (pending.begin, self.dialect);
+        let (begin, extensions) = (pending.begin, self.extensions);
         let view = required(self.view.as_mut(), Rule::Answer, "a selected mailbox")?;
         let is_allowed = !(view.is_read_only && changes_selected(&pending.command));
         require!(is_allowed, Answer, "EXAMINE allows no change");
@@ -146,13 +148,15 @@ impl Connection {
         let change = match &pending.command {
             Command::Noop => {
                 fresh_since = Some(begin);
-                if history.is_fault_free && !dialect.rev2 {
+                if history.is_fault_free && !extensions.rev2 {
                     view.check_recent()?;
                 }
                 None
             }
             Command::Idle => {
-                fresh_since = history.is_fault_free.then(|| history.ago(PUSH_TIMEOUT).max(begin));
+                fresh_since = history
+                    .is_fault_free
+                    .then(|| history.first_line_within(PUSH_TIMEOUT).max(begin));
                 None
             }
             Command::Expunge(set) => {
@@ -161,17 +165,20 @@ impl Connection {
                 Some(history.claim(Rule::Change, begin, None, expunge))
             }
             Command::Search { .. } => {
-                let results = pending.received.iter().filter(|it| matches!(it, Response::Found(..)));
+                let results = pending
+                    .received
+                    .iter()
+                    .filter(|response| matches!(response, Response::SearchResult(..)));
                 require!(results.count() == 1, Answer, "SEARCH has one result");
                 None
             }
-            Command::Fetch(_, items) => fetch(view, pending, *items, dialect.qresync, history)?,
-            Command::Store { .. } => store(view, pending, code, history)?,
-            Command::Copy { to, moves, .. } => copy(view, pending, to, *moves, code, history)?,
+            Command::Fetch(_, items) => check_fetch(view, pending, *items, extensions.qresync, history)?,
+            Command::Store { .. } => check_store(view, pending, code, history)?,
+            Command::Copy { to, moves, .. } => check_copy(view, pending, to, *moves, code, history)?,
             _ => None,
         };
         if let Some(step) = change {
-            shows_own_change(view, pending, step, dialect, history);
+            claim_own_change_visible(view, pending, step, extensions, history);
         }
         if let Some(since) = fresh_since {
             history.claim(Rule::Fresh, since, None, view.snapshot(false, 0));
@@ -189,27 +196,27 @@ impl Connection {
         cache: Option<Cache>,
         history: &mut History,
     ) -> Result<(), Breach> {
-        let (begin, dialect) = (pending.begin, self.dialect);
+        let (begin, extensions) = (pending.begin, self.extensions);
         let code = |name| required(pending.codes(name).next(), Rule::Answer, name);
         let number = |name| required(code(name)?.number::<u32>(0), Rule::Form, "a number");
         let (validity, uid_next) = (number("UIDVALIDITY")?, number("UIDNEXT")?);
         let mut first_modseq = 0;
-        if dialect.condstore {
+        if extensions.condstore {
             first_modseq = required(code("HIGHESTMODSEQ")?.number(0), Rule::Form, "a number")?;
-            note_highest_modseq(pending, validity, first_modseq, history)?;
+            record_highest_modseq(pending, validity, first_modseq, history)?;
         }
-        if pending.closed.is_some() && (dialect.rev2 || dialect.qresync) {
+        if pending.closed_view.is_some() && (extensions.rev2 || extensions.qresync) {
             code("CLOSED")?;
         }
-        let has = |is: fn(&Response) -> bool| pending.received.iter().any(is);
+        let has = |predicate: fn(&Response) -> bool| pending.received.iter().any(predicate);
         require!(has(|it| matches!(it, Response::Flags)), Answer, "FLAGS is missing");
         require!(
-            dialect.rev2 || has(|it| matches!(it, Response::Recent(_))),
+            extensions.rev2 || has(|it| matches!(it, Response::Recent(_))),
             Answer,
             "RECENT is missing"
         );
         require!(
-            !dialect.rev2 || has(|it| matches!(it, Response::List(..))),
+            !extensions.rev2 || has(|it| matches!(it, Response::List(..))),
             Answer,
             "LIST is missing"
         );
@@ -228,36 +235,36 @@ impl Connection {
             name: name.clone(),
             validity,
             is_read_only,
-            opened: begin,
+            select_line: begin,
             fresh_since: begin,
             first_modseq,
             resync: expected.map(|expected| Resync { expected, slots_end }),
             ..View::default()
         });
-        let named = history.claim(Rule::Fresh, begin, None, mailbox(name, validity, uid_next));
+        let name_step = history.claim(Rule::Fresh, begin, None, mailbox_claim(name, validity, uid_next));
         for response in std::mem::take(&mut pending.received) {
             self.untagged(response, Some(pending), history)?;
         }
         if let Some(view) = &self.view {
-            history.claim(Rule::Fresh, begin, Some(named), view.snapshot(false, uid_next));
+            history.claim(Rule::Fresh, begin, Some(name_step), view.snapshot(false, uid_next));
         }
         Ok(())
     }
 
     fn status(&self, pending: &Pending, name: String, history: &mut History) -> Result<(), Breach> {
         let values = pending.received.iter().find_map(|response| match response {
-            Response::Status(of, values) if *of == name => Some(values.clone()),
+            Response::Status(mailbox, values) if *mailbox == name => Some(values.clone()),
             _ => None,
         });
         let mut values = required(values, Rule::Answer, "STATUS")?;
         let validity = values.remove("UIDVALIDITY").and_then(|it| u32::try_from(it).ok());
         let validity = required(validity, Rule::Answer, "UIDVALIDITY")?;
-        if self.dialect.condstore {
+        if self.extensions.condstore {
             let highest = required(values.remove("HIGHESTMODSEQ"), Rule::Answer, "HIGHESTMODSEQ")?;
-            note_highest_modseq(pending, validity, highest, history)?;
+            record_highest_modseq(pending, validity, highest, history)?;
         }
         require!(
-            values.len() == 3 + usize::from(self.dialect.rev2),
+            values.len() == 3 + usize::from(self.extensions.rev2),
             Answer,
             "the items are not those of the command"
         );
@@ -279,7 +286,7 @@ fn changes_selected(command: &Command) -> bool {
     )
 }
 
-fn mailbox(name: String, validity: u32, uid_next_max: u32) -> Claim {
+fn mailbox_claim(name: String, validity: u32, uid_next_max: u32) -> Claim {
     Claim::Mailbox {
         name,
         validity,
@@ -290,27 +297,33 @@ fn mailbox(name: String, validity: u32, uid_next_max: u32) -> Claim {
 
 /// Claims that a session shows its own change before the tagged response, which must hold in a run without faults. If the mailbox
 /// is deleted meanwhile, BYE follows the tagged response.
-fn shows_own_change(view: &View, pending: &Pending, step: usize, dialect: Extensions, history: &mut History) {
+fn claim_own_change_visible(
+    view: &View,
+    pending: &Pending,
+    step: usize,
+    extensions: Extensions,
+    history: &mut History,
+) {
     if history.is_fault_free {
-        let snapshot = view.snapshot(pending.command.keeps_numbers(dialect), 0);
+        let snapshot = view.snapshot(pending.command.forbids_renumbering(extensions), 0);
         let claim = Claim::UnlessDeleted(view.validity, Box::new(snapshot));
         history.claim(Rule::Fresh, pending.begin, Some(step), claim);
     }
 }
 
-fn note_highest_modseq(pending: &Pending, validity: u32, highest: u64, history: &mut History) -> Result<(), Breach> {
+fn record_highest_modseq(pending: &Pending, validity: u32, highest: u64, history: &mut History) -> Result<(), Breach> {
     let before = pending.modseqs_before.get(&validity).copied().unwrap_or(0);
     require!(
         highest >= before,
         ModSeq,
         "a client had seen MODSEQ {before} before this command began"
     );
-    let seen = history.modseqs.entry(validity).or_default();
-    *seen = highest.max(*seen);
+    let highest_seen = history.modseqs.entry(validity).or_default();
+    *highest_seen = highest.max(*highest_seen);
     Ok(())
 }
 
-fn list(pending: &Pending, history: &mut History) -> Result<(), Breach> {
+fn check_list(pending: &Pending, history: &mut History) -> Result<(), Breach> {
     let mut listed = BTreeMap::new();
     for response in &pending.received {
         let Response::List(name, attributes) = response else {
@@ -330,7 +343,7 @@ fn list(pending: &Pending, history: &mut History) -> Result<(), Breach> {
 }
 
 /// Checks a completed FETCH. Returns the step that sets `\Seen`, if there is one.
-fn fetch(
+fn check_fetch(
     view: &View,
     pending: &Pending,
     items: Items,
@@ -338,7 +351,7 @@ fn fetch(
     history: &mut History,
 ) -> Result<Option<usize>, Breach> {
     let mut unseen = Vec::new();
-    for entry in &pending.named {
+    for entry in &pending.target_entries {
         let answer = pending.fetched(entry).find(|fetched| match items {
             Items::Uid => fetched.uid.is_some(),
             Items::Flags | Items::ChangedSince(_) => fetched.flags.is_some(),
@@ -359,10 +372,10 @@ fn fetch(
         }
     }
     if qresync && matches!(items, Items::ChangedSince(_)) {
-        for uid in &view.removed_uids[..pending.left_before] {
-            let mut heard = pending.received.iter();
-            let is_told = heard.any(|it| matches!(it, Response::VanishedEarlier(uids) if uids.contains(uid)));
-            require!(is_told, Resync, "UID {uid} has vanished since");
+        for uid in &view.removed_uids[..pending.removed_count_before] {
+            let mut responses = pending.received.iter();
+            let is_reported = responses.any(|it| matches!(it, Response::VanishedEarlier(uids) if uids.contains(uid)));
+            require!(is_reported, Resync, "UID {uid} has vanished since");
         }
     }
     let seen = (!unseen.is_empty() && !view.is_read_only).then_some(unseen);
@@ -371,7 +384,12 @@ fn fetch(
 }
 
 /// Checks a completed STORE (RFC 3501, section 6.4.6; RFC 7162, section 3.1.3).
-fn store(view: &mut View, pending: &Pending, code: &Code, history: &mut History) -> Result<Option<usize>, Breach> {
+fn check_store(
+    view: &mut View,
+    pending: &Pending,
+    code: &Code,
+    history: &mut History,
+) -> Result<Option<usize>, Breach> {
     let Command::Store {
         ref set,
         change,
@@ -401,21 +419,21 @@ fn store(view: &mut View, pending: &Pending, code: &Code, history: &mut History)
         history.claim_by_now(Rule::Answer, Claim::Gone(view.validity, pending.uids()));
     }
     let mut stored = Vec::new();
-    for entry in &pending.named {
+    for entry in &pending.target_entries {
         let Some(uid) = entry.uid else { continue };
-        let told = pending.fetched(entry).rfind(|fetched| fetched.flags.is_some());
-        if told.is_none() && history.is_fault_free && (!is_silent || unchanged_since.is_some()) {
+        let reported = pending.fetched(entry).rfind(|fetched| fetched.flags.is_some());
+        if reported.is_none() && history.is_fault_free && (!is_silent || unchanged_since.is_some()) {
             view.claim_gone(Rule::Answer, uid, history);
         }
         if modified.contains(&uid) {
-            if told.is_some_and(|told| told.modseq <= unchanged_since) {
+            if reported.is_some_and(|reported| reported.modseq <= unchanged_since) {
                 view.claim_gone(Rule::Conditional, uid, history);
             }
             continue;
         }
         stored.push((uid, precondition(entry, unchanged_since)));
-        if let Some(at) = view.position(uid).filter(|_| is_silent && told.is_none()) {
-            let entry = &mut view.entries[at];
+        if let Some(index) = view.position(uid).filter(|_| is_silent && reported.is_none()) {
+            let entry = &mut view.entries[index];
             (entry.flags, entry.is_assumed) = (entry.flags.map(|flags| change.apply(flags)), true);
         }
     }
@@ -435,7 +453,7 @@ fn precondition(entry: &Entry, unchanged_since: Option<u64>) -> Precondition {
 
 /// Checks a completed COPY or MOVE (RFC 4315, section 3; RFC 6851). Returns its step if the command has changed the selected
 /// mailbox.
-fn copy(
+fn check_copy(
     view: &View,
     pending: &Pending,
     to: &str,
@@ -444,15 +462,15 @@ fn copy(
     history: &mut History,
 ) -> Result<Option<usize>, Breach> {
     let begin = pending.begin;
-    let told = match moves {
+    let copy_uid = match moves {
         true => pending.codes("COPYUID").next(),
         false => Some(code).filter(|code| code.name == "COPYUID"),
     };
     let read = |code: &Code| Some((code.number::<u32>(0)?, code.set(1)?, code.set(2)?));
-    let told = told
+    let copy_uid = copy_uid
         .map(|code| required(read(code), Rule::Form, "three parts of COPYUID"))
         .transpose()?;
-    let is_copied = |uid: &u32| told.as_ref().is_some_and(|(_, copied, _)| copied.contains(uid));
+    let is_copied = |uid: &u32| copy_uid.as_ref().is_some_and(|(_, copied, _)| copied.contains(uid));
     for uid in pending.uids().into_iter().filter(|uid| !is_copied(uid)) {
         view.claim_gone(Rule::Change, uid, history);
         // A deviation listed in rfc-index.md (RFC 2180, section 4.4.1): COPY may skip a message only if its expunge overlaps the
@@ -462,7 +480,7 @@ fn copy(
             history.claim(Rule::Change, begin, None, exists);
         }
     }
-    let Some((validity, copied, uids)) = told else {
+    let Some((validity, copied, uids)) = copy_uid else {
         history.claim(
             Rule::Names,
             begin,
@@ -471,14 +489,19 @@ fn copy(
         );
         return Ok(None);
     };
-    let named = history.claim(Rule::Names, begin, None, mailbox(to.to_owned(), validity, u32::MAX));
+    let name_step = history.claim(
+        Rule::Names,
+        begin,
+        None,
+        mailbox_claim(to.to_owned(), validity, u32::MAX),
+    );
     let copy = Claim::Copy {
         validity: view.validity,
-        named: pending.uids(),
+        requested_uids: pending.uids(),
         copied: Some(copied),
         target: Target::Reported(validity, uids),
         moves,
     };
-    let step = history.claim(Rule::Change, begin, Some(named), copy);
+    let step = history.claim(Rule::Change, begin, Some(name_step), copy);
     Ok((moves || validity == view.validity).then_some(step))
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use super::account::{Claim, Kind, Line, Precondition, Target};
 use super::command::{Change, Command, Extensions, Flags, Items};
 use super::history::History;
-use super::response::{self, Code, Extended, Fetched, Response, Status};
+use super::response::{self, Code, EsearchData, Fetched, Response, Status};
 use super::view::{Entry, View};
 use super::{Breach, Rule, require};
 
@@ -20,13 +20,13 @@ pub(super) struct Pending {
     pub(super) command: Command,
     pub(super) begin: Line,
     /// The messages in the command's sequence set, as the session knew them when the command began.
-    pub(super) named: Vec<Entry>,
+    pub(super) target_entries: Vec<Entry>,
     /// How many messages had been removed from the view when the command began.
-    pub(super) left_before: usize,
+    pub(super) removed_count_before: usize,
     /// [`History::modseqs`] when the command began.
     pub(super) modseqs_before: BTreeMap<u32, u64>,
     /// The view that SELECT closes.
-    pub(super) closed: Option<View>,
+    pub(super) closed_view: Option<View>,
     /// The FETCH responses so far, each with its slot.
     pub(super) fetched: Vec<(usize, Fetched)>,
     /// The other responses that the completion needs.
@@ -35,13 +35,16 @@ pub(super) struct Pending {
 
 impl Pending {
     pub(super) fn uids(&self) -> Vec<u32> {
-        self.named.iter().filter_map(|entry| entry.uid).collect()
+        self.target_entries.iter().filter_map(|entry| entry.uid).collect()
     }
 
     /// The FETCH responses about one message.
     pub(super) fn fetched(&self, entry: &Entry) -> impl DoubleEndedIterator<Item = &Fetched> {
         let slot = entry.slot;
-        self.fetched.iter().filter(move |(of, _)| *of == slot).map(|(_, it)| it)
+        self.fetched
+            .iter()
+            .filter(move |(fetched_slot, _)| *fetched_slot == slot)
+            .map(|(_, it)| it)
     }
 
     /// The untagged codes of this name.
@@ -57,14 +60,14 @@ impl Pending {
 #[derive(Default)]
 pub(super) struct Connection {
     label: String,
-    commands: usize,
+    command_count: usize,
     pub(super) is_greeted: bool,
-    pub(super) has_said_bye: bool,
+    pub(super) has_received_bye: bool,
     pub(super) capabilities: Vec<String>,
-    pub(super) dialect: Extensions,
+    pub(super) extensions: Extensions,
     pub(super) view: Option<View>,
     /// The client deleted a mailbox while one was selected. The RFCs do not specify what is selected then.
-    pub(super) may_have_left: bool,
+    pub(super) may_be_deselected: bool,
     pub(super) pending: Option<Pending>,
     /// Whether the last command ended in OK.
     pub(super) is_ok: bool,
@@ -80,8 +83,8 @@ impl Connection {
     }
 
     pub(super) fn is_idling(&self) -> bool {
-        let mut heard = self.pending.iter().flat_map(|pending| &pending.received);
-        heard.any(|response| matches!(response, Response::Continue))
+        let mut responses = self.pending.iter().flat_map(|pending| &pending.received);
+        responses.any(|response| matches!(response, Response::Continue))
     }
 
     pub(super) fn note(&self, time: Duration, text: &str, history: &mut History) {
@@ -90,9 +93,9 @@ impl Connection {
 
     /// Records a command that the client is about to send. Returns its line, without the last CRLF.
     pub(super) fn begin(&mut self, time: Duration, command: Command, history: &mut History) -> String {
-        self.commands += 1;
-        let tag = format!("t{}", self.commands);
-        let line = format!("{tag} {}", command.text(self.dialect));
+        self.command_count += 1;
+        let tag = format!("t{}", self.command_count);
+        let line = format!("{tag} {}", command.text(self.extensions));
         self.note(time, &format!("C: {line}"), history);
         if history.in_flight > 0 {
             history.report.count("overlapping commands");
@@ -102,12 +105,12 @@ impl Connection {
         self.pending = Some(Pending {
             tag,
             begin: history.now(),
-            named: view
+            target_entries: view
                 .zip(command.set())
-                .map_or(Vec::new(), |(view, set)| view.named(set)),
-            left_before: view.map_or(0, |view| view.removed_uids.len()),
+                .map_or(Vec::new(), |(view, set)| view.entries_in(set)),
+            removed_count_before: view.map_or(0, |view| view.removed_uids.len()),
             modseqs_before: history.modseqs.clone(),
-            closed: self.view.take_if(|_| matches!(command, Command::Select { .. })),
+            closed_view: self.view.take_if(|_| matches!(command, Command::Select { .. })),
             command,
             fetched: Vec::new(),
             received: Vec::new(),
@@ -134,7 +137,7 @@ impl Connection {
             Rule::Form,
             "a response that these commands may get",
         )?;
-        require!(!self.has_said_bye, Form, "a response follows BYE");
+        require!(!self.has_received_bye, Form, "a response follows BYE");
         if !std::mem::replace(&mut self.is_greeted, true) {
             require!(
                 matches!(response, Response::Untagged(Status::Ok, _)),
@@ -169,14 +172,14 @@ impl Connection {
     /// A server may end a session if it cannot know the outcome of a command (DESIGN P6), or if the selected mailbox is deleted
     /// (RFC 2180, section 3.3).
     fn bye(&mut self, code: &Code, history: &mut History) -> Result<(), Breach> {
-        self.has_said_bye = true;
+        self.has_received_bye = true;
         history.report.count("BYE");
         if code.name == "UNAVAILABLE" {
             require!(!history.is_fault_free, Answer, "the server gives up without a fault");
         } else if let Some(Pending {
             command: Command::Select { name, .. },
             begin,
-            closed,
+            closed_view: closed,
             ..
         }) = &self.pending
         {
@@ -195,14 +198,14 @@ impl Connection {
         mut pending: Option<&mut Pending>,
         history: &mut History,
     ) -> Result<(), Breach> {
-        let (dialect, command) = (self.dialect, pending.as_ref().map(|pending| &pending.command));
+        let (extensions, command) = (self.extensions, pending.as_ref().map(|pending| &pending.command));
         let view = required(self.view.as_mut(), Rule::Form, "a selected mailbox");
         if matches!(response, Response::Expunge(_) | Response::Vanished(_)) {
-            let may_come = command.is_some_and(|command| !command.keeps_numbers(dialect));
-            require!(may_come, ExpungeTime, "sequence numbers must not change now");
+            let is_allowed = command.is_some_and(|command| !command.forbids_renumbering(extensions));
+            require!(is_allowed, ExpungeTime, "sequence numbers must not change now");
             let is_vanished = matches!(response, Response::Vanished(_));
             require!(
-                is_vanished == dialect.qresync,
+                is_vanished == extensions.qresync,
                 Form,
                 "VANISHED is for QRESYNC, EXPUNGE for all others"
             );
@@ -215,11 +218,11 @@ impl Connection {
                 return uids.iter().try_for_each(|uid| view.vanish(*uid, history));
             }
             Response::Recent(count) => {
-                require!(!dialect.rev2, Form, "IMAP4rev2 has no RECENT");
-                view?.recent = *count;
+                require!(!extensions.rev2, Form, "IMAP4rev2 has no RECENT");
+                view?.recent_count = *count;
             }
             Response::Fetch(number, fetched) => {
-                check_items(fetched, command, dialect)?;
+                check_items(fetched, command, extensions)?;
                 let slot = view?.fetch(*number, *fetched, history)?;
                 pending.iter_mut().for_each(|it| it.fetched.push((slot, *fetched)));
                 return Ok(());
@@ -236,11 +239,11 @@ impl Connection {
                     view.claim_gone(Rule::Resync, *uid, history);
                 }
             }
-            Response::Found(found, extended) => {
+            Response::SearchResult(found, extended) => {
                 let (Some(Command::Search { by_uid, key, .. }), Some(pending)) = (command, &pending) else {
                     return required(None, Rule::Form, "a SEARCH");
                 };
-                check_form_of_search(pending, found, extended.as_ref(), dialect)?;
+                check_search_format(pending, found, extended.as_ref(), extensions)?;
                 view?.check_search(key, *by_uid, found, history)?;
             }
             Response::Continue => require!(
@@ -276,7 +279,7 @@ impl Connection {
             (Command::Rename(from, to), ..) => Claim::Rename(from, to),
             (Command::Copy { to, moves, .. }, _, Some(view)) if !(moves && view.is_read_only) => Claim::Copy {
                 validity: view.validity,
-                named: uids,
+                requested_uids: uids,
                 copied: None,
                 target: Target::Named(to),
                 moves,
@@ -304,7 +307,7 @@ impl Connection {
             (Command::Close, Some(validity), _) => Claim::Expunge(validity, None),
             _ => return,
         };
-        history.allow(begin, claim);
+        history.allow_unanswered_change(begin, claim);
     }
 }
 
@@ -317,37 +320,42 @@ pub(super) fn required<T>(value: Option<T>, rule: Rule, what: &str) -> Result<T,
 }
 
 /// RFC 3501, section 6.4.8; RFC 9051, section 7.5.2; RFC 7162, section 3.1.
-fn check_items(fetched: &Fetched, command: Option<&Command>, dialect: Extensions) -> Result<(), Breach> {
-    let is_asked = matches!(command, Some(Command::Fetch(..) | Command::Store { .. }));
-    let needs_uid = command.is_some_and(Command::is_by_uid) || !is_asked && (dialect.rev2 || dialect.condstore);
+fn check_items(fetched: &Fetched, command: Option<&Command>, extensions: Extensions) -> Result<(), Breach> {
+    let is_requested = matches!(command, Some(Command::Fetch(..) | Command::Store { .. }));
+    let needs_uid =
+        command.is_some_and(Command::is_by_uid) || !is_requested && (extensions.rev2 || extensions.condstore);
     require!(fetched.uid.is_some() || !needs_uid, Form, "the UID is missing");
-    let needs_modseq = dialect.condstore && fetched.flags.is_some();
+    let needs_modseq = extensions.condstore && fetched.flags.is_some();
     require!(
         fetched.modseq.is_some() == needs_modseq,
         Form,
         "MODSEQ comes with the flags under CONDSTORE only"
     );
-    require!(!(fetched.is_recent && dialect.rev2), Form, "IMAP4rev2 has no \\Recent");
+    require!(
+        !(fetched.is_recent && extensions.rev2),
+        Form,
+        "IMAP4rev2 has no \\Recent"
+    );
     Ok(())
 }
 
 /// RFC 4731, section 3.1; RFC 9051, section 6.4.4.
-fn check_form_of_search(
+fn check_search_format(
     pending: &Pending,
     found: &[u32],
-    extended: Option<&Extended>,
-    dialect: Extensions,
+    extended: Option<&EsearchData>,
+    extensions: Extensions,
 ) -> Result<(), Breach> {
     let is_extended = matches!(pending.command, Command::Search { is_extended: true, .. });
-    let expects_extended = is_extended || dialect.rev2;
+    let expects_extended = is_extended || extensions.rev2;
     require!(
         extended.is_some() == expects_extended,
         Form,
         "ESEARCH is for RETURN and IMAP4rev2 only"
     );
     let Some(extended) = extended else { return Ok(()) };
-    let fits = extended.tag == pending.tag && extended.by_uid == pending.command.is_by_uid();
-    require!(fits, Form, "TAG or UID do not fit the command");
+    let matches_command = extended.tag == pending.tag && extended.by_uid == pending.command.is_by_uid();
+    require!(matches_command, Form, "TAG or UID do not fit the command");
     let summary = (
         found.iter().min().copied(),
         found.iter().max().copied(),

@@ -33,9 +33,9 @@ pub(super) struct History {
 }
 
 impl History {
-    pub(super) fn new(is_calm: bool) -> Self {
+    pub(super) fn new(is_fault_free: bool) -> Self {
         Self {
-            is_fault_free: is_calm,
+            is_fault_free,
             ..Self::default()
         }
     }
@@ -50,9 +50,9 @@ impl History {
     }
 
     /// Returns the first line that is at most `time` old.
-    pub(super) fn ago(&self, time: Duration) -> Line {
-        let then = self.lines[self.now()].0.saturating_sub(time);
-        self.lines.partition_point(|(at, _)| *at < then)
+    pub(super) fn first_line_within(&self, time: Duration) -> Line {
+        let cutoff = self.lines[self.now()].0.saturating_sub(time);
+        self.lines.partition_point(|(at, _)| *at < cutoff)
     }
 
     /// Claims that something was true, or took effect, between `begin` and now. Returns the number of the step.
@@ -73,7 +73,7 @@ impl History {
     }
 
     /// Allows a change to take effect at any time after `begin`, or never.
-    pub(super) fn allow(&mut self, begin: Line, claim: Claim) {
+    pub(super) fn allow_unanswered_change(&mut self, begin: Line, claim: Claim) {
         self.report.count("unanswered changes");
         self.steps.push(Step {
             claim,
@@ -101,9 +101,13 @@ impl History {
         self.steps.iter_mut().for_each(|step| step.claim.resolve(&self.slots));
         if let Err(stuck) = order::find(&self.steps) {
             let Step { claim, span, rule, .. } = &self.steps[stuck.step];
-            let doubt = if stuck.is_certain { "" } else { " (the search gave up)" };
+            let uncertainty_note = if stuck.is_exhaustive {
+                ""
+            } else {
+                " (the search gave up)"
+            };
             let what = format!(
-                "no order of the commands explains this between lines {} and {}{doubt}:\n  {claim:?}\none of the best orders ends in:{}",
+                "no order of the commands explains this between lines {} and {}{uncertainty_note}:\n  {claim:?}\none of the best orders ends in:{}",
                 span.begin, span.end, stuck.account
             );
             return Err(self.violation(Breach { rule: *rule, what }, *span));

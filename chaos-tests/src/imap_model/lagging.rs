@@ -34,11 +34,11 @@ pub(super) struct LaggingGroup {
     replicas: [MemoryGroups<MailMachine>; NODES],
     rng: Mutex<StdRng>,
     pub(super) has_faults: AtomicBool,
-    lie: Option<InjectedBug>,
+    injected_bug: Option<InjectedBug>,
 }
 
 impl LaggingGroup {
-    pub(super) fn new(id: GroupId, seed: u64, lie: Option<InjectedBug>) -> Self {
+    pub(super) fn new(id: GroupId, seed: u64, injected_bug: Option<InjectedBug>) -> Self {
         let replica = |_| {
             let mut replica = MemoryReplica::new(id);
             replica.level = Level::MAX_SUPPORTED;
@@ -50,7 +50,7 @@ impl LaggingGroup {
             replicas: std::array::from_fn(replica),
             rng: Mutex::new(StdRng::seed_from_u64(seed ^ 0x5A5A)),
             has_faults: AtomicBool::new(false),
-            lie,
+            injected_bug,
         }
     }
 
@@ -60,21 +60,21 @@ impl LaggingGroup {
         Arc::new(NodeClient { group, node })
     }
 
-    fn below(&self, bound: u32) -> u32 {
+    fn random_below(&self, bound: u32) -> u32 {
         lock(&self.rng).random_range(0..bound)
     }
 
-    fn fails(&self) -> bool {
-        self.has_faults.load(Ordering::Relaxed) && self.below(FAILS_ONE_IN) == 0
+    fn should_fail(&self) -> bool {
+        self.has_faults.load(Ordering::Relaxed) && self.random_below(FAILS_ONE_IN) == 0
     }
 
     /// Sleeps, usually briefly and sometimes for up to `long_ms`.
     async fn delay(&self, long_ms: u32) {
-        let bound_ms = if self.below(12) == 0 { long_ms } else { 2 };
-        simulation::sleep(Duration::from_micros(self.below(bound_ms * 1_000).into())).await;
+        let bound_ms = if self.random_below(12) == 0 { long_ms } else { 2 };
+        simulation::sleep(Duration::from_micros(self.random_below(bound_ms * 1_000).into())).await;
     }
 
-    fn applied(&self, node: usize) -> Token {
+    fn applied_index(&self, node: usize) -> Token {
         self.replicas[node].local_applied_index(self.id).unwrap_or_default()
     }
 
@@ -83,20 +83,20 @@ impl LaggingGroup {
         let log = lock(&self.log);
         let missing = (1..=through.0)
             .zip(log.iter())
-            .filter(|(index, _)| *index > self.applied(node).0);
+            .filter(|(index, _)| *index > self.applied_index(node).0);
         missing.fold(None, |_, (_, command)| {
             let applied = self.replicas[node].propose(self.id, command.clone(), Duration::ZERO);
             applied.now_or_never().and_then(Result::ok)
         })
     }
 
-    fn latest(&self) -> Token {
+    fn last_index(&self) -> Token {
         Token(lock(&self.log).len() as u64)
     }
 
     fn commit(self: &Arc<Self>, command: Command) -> Applied {
         lock(&self.log).push(command);
-        let latest = self.latest();
+        let latest = self.last_index();
         for node in 0..NODES {
             let group = self.clone();
             simulation::spawn(async move {
@@ -111,16 +111,16 @@ impl LaggingGroup {
     async fn propose(self: Arc<Self>, command: Command) -> Result<Applied, ProposeError> {
         let (group, reason) = (self.id, FAULT_REASON.to_owned());
         self.delay(30).await;
-        if self.lie == Some(InjectedBug::RefusedButDone)
+        if self.injected_bug == Some(InjectedBug::RefusedButDone)
             && self.has_faults.load(Ordering::Relaxed)
-            && self.below(4) == 0
+            && self.random_below(4) == 0
         {
             self.commit(command);
             return Err(ProposeError::NotDone { group, reason });
         }
-        if self.fails() {
-            let is_refused = self.below(2) == 0;
-            if !is_refused && self.below(3) > 0 {
+        if self.should_fail() {
+            let is_refused = self.random_below(2) == 0;
+            if !is_refused && self.random_below(3) > 0 {
                 simulation::spawn(async move {
                     self.delay(100).await;
                     self.commit(command);
@@ -131,9 +131,10 @@ impl LaggingGroup {
                 false => ProposeError::Uncertain { group, reason },
             });
         }
-        let again = (self.lie == Some(InjectedBug::Twice) && self.below(10) == 0).then(|| command.clone());
+        let duplicate =
+            (self.injected_bug == Some(InjectedBug::Twice) && self.random_below(10) == 0).then(|| command.clone());
         let applied = self.commit(command);
-        if let Some(command) = again {
+        if let Some(command) = duplicate {
             self.commit(command);
         }
         self.delay(30).await;
@@ -143,7 +144,7 @@ impl LaggingGroup {
     async fn begin_read(&self) -> Result<(), ReadError> {
         self.delay(30).await;
         let (group, reason) = (self.id, FAULT_REASON);
-        match self.fails() {
+        match self.should_fail() {
             true => Err(ReadError::Unavailable {
                 group,
                 reason: reason.to_owned(),
@@ -166,18 +167,18 @@ impl NodeClient {
 
 impl GroupClient for NodeClient {
     fn propose(&self, _: GroupId, command: Command, _: Duration) -> BoxFuture<'_, Result<Applied, ProposeError>> {
-        let (group, (answer, answered)) = (self.group.clone(), oneshot::channel());
+        let (group, (sender, receiver)) = (self.group.clone(), oneshot::channel());
         // The proposal continues even if its node crashes.
-        simulation::spawn(async move { drop(answer.send(group.propose(command).await)) });
-        Box::pin(async move { answered.await.expect("the group outlives its nodes") })
+        simulation::spawn(async move { drop(sender.send(group.propose(command).await)) });
+        Box::pin(async move { receiver.await.expect("the group outlives its nodes") })
     }
 
     fn read_index(&self, _: GroupId, _: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
         Box::pin(async move {
             self.group.begin_read().await?;
-            let token = match self.group.lie {
-                Some(InjectedBug::StaleReads) => self.group.applied(self.node),
-                _ => self.group.latest(),
+            let token = match self.group.injected_bug {
+                Some(InjectedBug::StaleReads) => self.group.applied_index(self.node),
+                _ => self.group.last_index(),
             };
             self.group.delay(30).await;
             Ok(token)
@@ -189,26 +190,26 @@ impl GroupClient for NodeClient {
         group: GroupId,
         at_least: Token,
         request: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
         Box::pin(async move {
             self.group.begin_read().await?;
             self.group.catch_up(self.node, at_least);
-            let reply = self.replica().query(group, at_least, request, within).await;
+            let reply = self.replica().query(group, at_least, request, timeout).await;
             self.group.delay(10).await;
             reply
         })
     }
 
-    fn read_blob(&self, id: BlobId, within: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
+    fn read_blob(&self, id: BlobId, timeout: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
         Box::pin(async move {
             self.group.begin_read().await?;
-            self.replica().read_blob(id, within).await
+            self.replica().read_blob(id, timeout).await
         })
     }
 
     fn subscribe(&self, group: GroupId, topic: u64) -> Feed {
-        let topic = if self.group.lie == Some(InjectedBug::NoPush) {
+        let topic = if self.group.injected_bug == Some(InjectedBug::NoPush) {
             u64::MAX
         } else {
             topic
@@ -229,6 +230,6 @@ impl GroupClient for NodeClient {
     }
 
     fn local_applied_index(&self, _: GroupId) -> Option<Token> {
-        Some(self.group.applied(self.node))
+        Some(self.group.applied_index(self.node))
     }
 }

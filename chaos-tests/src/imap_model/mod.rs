@@ -21,8 +21,8 @@ mod command;
 mod completion;
 mod connection;
 mod history;
+mod injected_bug;
 mod lagging;
-mod lie;
 mod order;
 pub mod real;
 mod response;
@@ -35,7 +35,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::AddAssign;
 
-pub use lie::InjectedBug;
+pub use injected_bug::InjectedBug;
 pub use simulated::{Groups, Simulator};
 
 /// The rules that a server must follow.
@@ -116,22 +116,22 @@ pub struct Report {
 }
 
 impl Report {
-    fn count(&mut self, what: &'static str) {
-        *self.counts.entry(what).or_default() += 1;
+    fn count(&mut self, event: &'static str) {
+        *self.counts.entry(event).or_default() += 1;
     }
 }
 
 impl AddAssign for Report {
     fn add_assign(&mut self, other: Self) {
-        for (what, count) in other.counts {
-            *self.counts.entry(what).or_default() += count;
+        for (event, count) in other.counts {
+            *self.counts.entry(event).or_default() += count;
         }
     }
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let counts = self.counts.iter().map(|(what, count)| format!("{what}: {count}"));
+        let counts = self.counts.iter().map(|(event, count)| format!("{event}: {count}"));
         f.write_str(&counts.collect::<Vec<_>>().join(", "))
     }
 }

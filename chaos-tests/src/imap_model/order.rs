@@ -27,13 +27,13 @@ pub(super) struct Step {
 }
 
 /// The furthest point that any order reached.
-pub(super) struct Stuck {
+pub(super) struct SearchFailure {
     /// The first step that no order explains.
     pub(super) step: usize,
     /// The account at the end of one of these orders.
     pub(super) account: Account,
     /// Whether all orders were tried.
-    pub(super) is_certain: bool,
+    pub(super) is_exhaustive: bool,
 }
 
 /// A prefix of an order.
@@ -43,7 +43,7 @@ struct State {
     /// The first step that has an end and is not taken.
     first_open: usize,
     /// Steps without an end that are taken.
-    assumed: usize,
+    assumed_count: usize,
 }
 
 impl State {
@@ -55,21 +55,21 @@ impl State {
     fn advance(&mut self, steps: &[Step]) -> Vec<usize> {
         let (mut horizon, mut next) = (NEVER, Vec::new());
         self.first_open = steps.len();
-        for (at, step) in steps.iter().enumerate() {
-            if self.is_taken[at] {
+        for (index, step) in steps.iter().enumerate() {
+            if self.is_taken[index] {
                 continue;
             }
             if self.may_take(step, horizon) {
                 if self.account.satisfies(&step.claim) {
-                    self.is_taken[at] = true;
+                    self.is_taken[index] = true;
                     continue;
                 }
                 if !step.claim.is_read() || matches!(step.claim, Claim::Mailbox { .. }) {
-                    next.push(at);
+                    next.push(index);
                 }
             }
             if step.span.end < horizon {
-                (horizon, self.first_open) = (step.span.end, at);
+                (horizon, self.first_open) = (step.span.end, index);
             }
         }
         next
@@ -84,16 +84,16 @@ impl State {
 }
 
 /// Searches for a valid order. The steps that have an end must be sorted by it.
-pub(super) fn find(steps: &[Step]) -> Result<(), Stuck> {
+pub(super) fn find(steps: &[Step]) -> Result<(), SearchFailure> {
     let mut states: Vec<State> = Vec::new();
-    let mut seen = HashSet::new();
+    let mut visited = HashSet::new();
     // The most promising choice comes first: a state, and the step to take from it.
     let mut choices = BinaryHeap::new();
     let mut reached = vec![State {
         account: Account::new(),
         is_taken: vec![false; steps.len()],
         first_open: 0,
-        assumed: 0,
+        assumed_count: 0,
     }];
     while states.len() < STATES_MAX {
         for mut state in reached.drain(..) {
@@ -101,11 +101,11 @@ pub(super) fn find(steps: &[Step]) -> Result<(), Stuck> {
             if state.first_open == steps.len() {
                 return Ok(());
             }
-            if seen.insert(state.digest()) {
+            if visited.insert(state.digest()) {
                 for step in next {
-                    let assumed = state.assumed + usize::from(steps[step].span.end == NEVER);
-                    let promise = state.first_open + (steps.len() - assumed) * BACKTRACK_STEPS;
-                    choices.push((promise, states.len(), Reverse(step), assumed));
+                    let assumed = state.assumed_count + usize::from(steps[step].span.end == NEVER);
+                    let priority = state.first_open + (steps.len() - assumed) * BACKTRACK_STEPS;
+                    choices.push((priority, states.len(), Reverse(step), assumed));
                 }
                 states.push(state);
             }
@@ -121,18 +121,18 @@ pub(super) fn find(steps: &[Step]) -> Result<(), Stuck> {
                 account,
                 is_taken,
                 first_open: 0,
-                assumed,
+                assumed_count: assumed,
             });
         }
     }
     let is_certain = states.len() < STATES_MAX;
     let best = states
         .into_iter()
-        .max_by_key(|state| (state.first_open, Reverse(state.assumed)));
+        .max_by_key(|state| (state.first_open, Reverse(state.assumed_count)));
     let best = best.expect("the initial state exists");
-    Err(Stuck {
+    Err(SearchFailure {
         step: best.first_open,
         account: best.account,
-        is_certain,
+        is_exhaustive: is_certain,
     })
 }

@@ -13,11 +13,11 @@ use tokio::net::TcpStream;
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::mpsc;
 
-use super::client::{NODES, Run, Servers, TURNS_OF_RUN};
+use super::client::{COMMANDS_PER_RUN, NODES, Run, Servers};
 use super::{Report, Violation};
 use crate::process::{Cluster, Shape};
 
-const RUNS_AT_ONCE: usize = 5;
+const RUN_CONCURRENCY: usize = 5;
 const RUNS_PER_CLUSTER: usize = 100;
 
 /// Runs these seeds, and reports each outcome as soon as it is known. After a failure the cluster's directory is preserved.
@@ -34,8 +34,8 @@ pub fn run(seeds: Range<u64>, mut report: impl FnMut(u64, Result<Report, Violati
             ..Shape::SMALL
         });
         let mut has_failed = false;
-        for runs in runs.chunks(RUNS_AT_ONCE) {
-            for ((seed, _), outcome) in runs.iter().zip(run_at_once(&runtime, &mut cluster, runs)) {
+        for runs in runs.chunks(RUN_CONCURRENCY) {
+            for ((seed, _), outcome) in runs.iter().zip(run_concurrently(&runtime, &mut cluster, runs)) {
                 has_failed |= outcome.is_err();
                 report(*seed, outcome);
             }
@@ -47,43 +47,45 @@ pub fn run(seeds: Range<u64>, mut report: impl FnMut(u64, Result<Report, Violati
 }
 
 /// Performs `runs` concurrently. Each run is a seed and the number of its user.
-fn run_at_once(runtime: &Runtime, cluster: &mut Cluster, runs: &[(u64, u32)]) -> Vec<Result<Report, Violation>> {
+fn run_concurrently(runtime: &Runtime, cluster: &mut Cluster, runs: &[(u64, u32)]) -> Vec<Result<Report, Violation>> {
     let servers = Processes {
         ports: cluster.nodes().map(|node| cluster.port(node, 143)).collect(),
         started: Instant::now(),
-        turns: AtomicUsize::new(0),
+        command_count: AtomicUsize::new(0),
         is_over: AtomicBool::new(false),
     };
     let mut rng = StdRng::seed_from_u64(runs[0].0);
-    let turns = runs.len() * TURNS_OF_RUN;
-    let after_turns = rng.random_range(turns / 10..turns / 2);
+    let total_commands = runs.len() * COMMANDS_PER_RUN;
+    let kill_after_commands = rng.random_range(total_commands / 10..total_commands / 2);
     let mut victims: Vec<u16> = cluster.nodes().collect();
     victims.rotate_left(rng.random_range(0..NODES));
     victims.truncate(if rng.random_ratio(1, 5) { 2 } else { 1 });
-    let down = Duration::from_millis(rng.random_range(0..1_200));
+    let downtime = Duration::from_millis(rng.random_range(0..1_200));
     let run = |(seed, user): &(u64, u32)| Run::new(&servers, *seed, format!("user{user}@demo.test"), false, None);
     let runs: Vec<_> = runs.iter().map(run).collect();
     runtime.block_on(join_all(runs.iter().map(Run::prepare)));
-    let (killed, mut kills) = mpsc::unbounded_channel();
+    let (kill_sender, mut kills) = mpsc::unbounded_channel();
     thread::scope(|scope| {
         let servers = &servers;
         scope.spawn(move || {
-            while servers.turns.load(Ordering::Relaxed) < after_turns && !servers.is_over.load(Ordering::Relaxed) {
+            while servers.command_count.load(Ordering::Relaxed) < kill_after_commands
+                && !servers.is_over.load(Ordering::Relaxed)
+            {
                 thread::sleep(Duration::from_millis(1));
             }
             cluster.kill_all(&victims);
             // The receiver is gone after a panic.
-            let _ = killed.send(format!("of nodes {victims:?}"));
-            thread::sleep(down);
+            let _ = kill_sender.send(format!("of nodes {victims:?}"));
+            thread::sleep(downtime);
             victims.iter().for_each(|node| cluster.start_node(*node));
             victims.iter().for_each(|node| cluster.wait_until_up(*node));
         });
         let note_kills = async {
             while let Some(details) = kills.recv().await {
-                runs.iter().for_each(|run| run.note_fault("kill", &details));
+                runs.iter().for_each(|run| run.record_fault("kill", &details));
             }
         };
-        let _over = DoneGuard(&servers.is_over);
+        let _done_guard = DoneGuard(&servers.is_over);
         runtime.block_on(async { tokio::join!(join_all(runs.iter().map(Run::run_clients)), note_kills) });
     });
     runtime.block_on(join_all(runs.iter().map(Run::audit)));
@@ -103,7 +105,7 @@ struct Processes {
     ports: Vec<u16>,
     started: Instant,
     /// The number of chosen commands that all clients in all runs have completed.
-    turns: AtomicUsize,
+    command_count: AtomicUsize,
     is_over: AtomicBool,
 }
 
@@ -124,7 +126,7 @@ impl Servers for Processes {
         self.started.elapsed()
     }
 
-    fn count_turn(&self) {
-        self.turns.fetch_add(1, Ordering::Relaxed);
+    fn count_command(&self) {
+        self.command_count.fetch_add(1, Ordering::Relaxed);
     }
 }

@@ -20,12 +20,12 @@ pub(super) struct Code {
 }
 
 impl Code {
-    pub(super) fn number<N: std::str::FromStr>(&self, at: usize) -> Option<N> {
-        self.arguments.get(at)?.parse().ok()
+    pub(super) fn number<N: std::str::FromStr>(&self, index: usize) -> Option<N> {
+        self.arguments.get(index)?.parse().ok()
     }
 
-    pub(super) fn set(&self, at: usize) -> Option<Vec<u32>> {
-        numbers(self.arguments.get(at)?)
+    pub(super) fn set(&self, index: usize) -> Option<Vec<u32>> {
+        expand_set(self.arguments.get(index)?)
     }
 }
 
@@ -41,7 +41,7 @@ pub(super) struct Fetched {
 
 /// The data of ESEARCH (RFC 4731).
 #[derive(Clone, Debug, Default)]
-pub(super) struct Extended {
+pub(super) struct EsearchData {
     pub(super) tag: String,
     pub(super) by_uid: bool,
     pub(super) min: Option<u32>,
@@ -62,22 +62,22 @@ pub(super) enum Response {
     Vanished(Vec<u32>),
     VanishedEarlier(Vec<u32>),
     Fetch(u32, Fetched),
-    Found(Vec<u32>, Option<Extended>),
+    SearchResult(Vec<u32>, Option<EsearchData>),
     Status(String, BTreeMap<String, u64>),
     /// A name and its attributes. The attributes are in upper case.
     List(String, Vec<String>),
 }
 
 /// Returns the length of the first response in `input`, including literals and CRLF, if it is complete.
-pub(super) fn length(input: &[u8]) -> Option<usize> {
-    let mut at = 0;
+pub(super) fn complete_length(input: &[u8]) -> Option<usize> {
+    let mut offset = 0;
     loop {
-        let line = input.get(at..)?;
+        let line = input.get(offset..)?;
         let end = line.windows(2).position(|pair| pair == b"\r\n")?;
-        at += end + 2;
+        offset += end + 2;
         match literal_size(&line[..end]) {
-            Some(size) => at = at.checked_add(size)?,
-            None => return Some(at),
+            Some(size) => offset = offset.checked_add(size)?,
+            None => return Some(offset),
         }
     }
 }
@@ -99,7 +99,7 @@ pub(super) fn parse(line: &str) -> Option<Response> {
         "NO" => Status::No,
         "BAD" => Status::Bad,
         "BYE" => Status::Bye,
-        _ if tag == "*" => return data(&Reader(rest).items(None)?),
+        _ if tag == "*" => return parse_data_response(&Reader(rest).items(None)?),
         _ => return None,
     };
     let mut code = Code::default();
@@ -174,34 +174,34 @@ fn nonzero(word: &str) -> Option<u32> {
 }
 
 /// The numbers of a set without `*`, in its order.
-fn numbers(set: &str) -> Option<Vec<u32>> {
+fn expand_set(set: &str) -> Option<Vec<u32>> {
     /// No mailbox of a run gets this many messages.
     const RANGE_MAX: u32 = 10_000;
-    let mut all = Vec::new();
+    let mut numbers = Vec::new();
     for range in set.split(',') {
         let (from, to) = range.split_once(':').unwrap_or((range, range));
         let (from, to) = (nonzero(from)?, nonzero(to)?);
-        all.extend((from.abs_diff(to) < RANGE_MAX).then(|| from.min(to)..=from.max(to))?);
+        numbers.extend((from.abs_diff(to) < RANGE_MAX).then(|| from.min(to)..=from.max(to))?);
     }
-    Some(all)
+    Some(numbers)
 }
 
-fn data(items: &[Item<'_>]) -> Option<Response> {
+fn parse_data_response(items: &[Item<'_>]) -> Option<Response> {
     Some(match items {
         [Word(count), Word("EXISTS")] => Response::Exists(count.parse().ok()?),
         [Word(count), Word("RECENT")] => Response::Recent(count.parse().ok()?),
         [Word(number), Word("EXPUNGE")] => Response::Expunge(nonzero(number)?),
-        [Word(number), Word("FETCH"), List(items)] => Response::Fetch(nonzero(number)?, fetched(items)?),
+        [Word(number), Word("FETCH"), List(items)] => Response::Fetch(nonzero(number)?, parse_fetch_items(items)?),
         [Word("FLAGS"), List(_)] => Response::Flags,
         [Word("ENABLED"), names @ ..] => Response::Enabled(uppercase_atoms(names)?),
-        [Word("VANISHED"), Word(set)] => Response::Vanished(numbers(set)?),
+        [Word("VANISHED"), Word(set)] => Response::Vanished(expand_set(set)?),
         [Word("VANISHED"), List(tag), Word(set)] if atoms(tag)? == ["EARLIER"] => {
-            Response::VanishedEarlier(numbers(set)?)
+            Response::VanishedEarlier(expand_set(set)?)
         }
         [Word("SEARCH"), found @ ..] => {
-            Response::Found(atoms(found)?.into_iter().map(nonzero).collect::<Option<_>>()?, None)
+            Response::SearchResult(atoms(found)?.into_iter().map(nonzero).collect::<Option<_>>()?, None)
         }
-        [Word("ESEARCH"), List(tag), rest @ ..] => extended(&atoms(tag)?, &atoms(rest)?)?,
+        [Word("ESEARCH"), List(tag), rest @ ..] => parse_esearch(&atoms(tag)?, &atoms(rest)?)?,
         [Word("STATUS"), Word(name), List(items)] => {
             let pair = |pair: &[&str]| Some((pair[0].to_owned(), pair.get(1)?.parse().ok()?));
             let values = atoms(items)?.chunks(2).map(pair).collect::<Option<_>>()?;
@@ -214,19 +214,19 @@ fn data(items: &[Item<'_>]) -> Option<Response> {
     })
 }
 
-fn fetched(items: &[Item<'_>]) -> Option<Fetched> {
+fn parse_fetch_items(items: &[Item<'_>]) -> Option<Fetched> {
     let mut fetched = Fetched::default();
     for pair in items.chunks(2) {
         match pair {
             [Word("UID"), Word(uid)] => fetched.uid = Some(nonzero(uid)?),
             [Word("MODSEQ"), List(modseq)] => fetched.modseq = Some(atoms(modseq)?.join(" ").parse().ok()?),
-            [Word("BODY[]"), Word(text)] => fetched.content = Some(Content::of(text)?),
+            [Word("BODY[]"), Word(text)] => fetched.content = Some(Content::parse(text)?),
             [Word("FLAGS"), List(names)] => {
                 let mut flags = Flags::default();
                 for name in atoms(names)? {
                     match name {
                         "\\Recent" => fetched.is_recent = true,
-                        _ => flags.0 |= 1 << Flags::NAMES.iter().position(|known| *known == name)?,
+                        _ => flags.0 |= 1 << Flags::NAMES.iter().position(|flag_name| *flag_name == name)?,
                     }
                 }
                 fetched.flags = Some(flags);
@@ -237,23 +237,23 @@ fn fetched(items: &[Item<'_>]) -> Option<Fetched> {
     Some(fetched)
 }
 
-fn extended(tag: &[&str], rest: &[&str]) -> Option<Response> {
+fn parse_esearch(tag: &[&str], rest: &[&str]) -> Option<Response> {
     let ["TAG", tag] = tag else { return None };
     let pairs = rest.strip_prefix(&["UID"]);
-    let mut extended = Extended {
+    let mut extended = EsearchData {
         tag: (*tag).to_owned(),
         by_uid: pairs.is_some(),
-        ..Extended::default()
+        ..EsearchData::default()
     };
-    let mut all = Vec::new();
+    let mut matches = Vec::new();
     for pair in pairs.unwrap_or(rest).chunks(2) {
         match pair {
             ["MIN", number] => extended.min = Some(nonzero(number)?),
             ["MAX", number] => extended.max = Some(nonzero(number)?),
             ["COUNT", count] => extended.count = Some(count.parse().ok()?),
-            ["ALL", set] => all = numbers(set)?,
+            ["ALL", set] => matches = expand_set(set)?,
             _ => return None,
         }
     }
-    Some(Response::Found(all, Some(extended)))
+    Some(Response::SearchResult(matches, Some(extended)))
 }

@@ -64,7 +64,7 @@ pub struct Simulator {
     directory: Directory,
     account: NewAccount,
     dir: TempDir,
-    never_stops: watch::Sender<bool>,
+    shutdown_sender: watch::Sender<bool>,
 }
 
 impl Default for Simulator {
@@ -88,7 +88,7 @@ impl Default for Simulator {
             directory,
             account,
             dir,
-            never_stops: watch::Sender::new(false),
+            shutdown_sender: watch::Sender::new(false),
         }
     }
 }
@@ -101,30 +101,32 @@ impl Simulator {
     ///
     /// # Panics
     /// When the simulated cluster does not start.
-    pub fn run(&self, seed: u64, groups: Groups, lie: Option<InjectedBug>) -> Result<Report, Violation> {
+    pub fn run(&self, seed: u64, groups: Groups, injected_bug: Option<InjectedBug>) -> Result<Report, Violation> {
         let runtime = Builder::new_current_thread().enable_time().start_paused(true).build();
         let runtime = Arc::new(runtime.expect("a runtime without I/O"));
         let _timers = runtime.enter();
-        let is_calm = groups == Groups::Lagging && seed.is_multiple_of(2);
+        let is_fault_free = groups == Groups::Lagging && seed.is_multiple_of(2);
         simulation::run(seed, async {
             simulation::spawn(tick(runtime.clone()));
-            let below = match groups {
-                Groups::Lagging => Backend::Lagging(Arc::new(LaggingGroup::new(self.account.group, seed, lie))),
+            let backend = match groups {
+                Groups::Lagging => {
+                    Backend::Lagging(Arc::new(LaggingGroup::new(self.account.group, seed, injected_bug)))
+                }
                 Groups::Replicated => Backend::Replicated(self.bootstrap(seed).await),
             };
             let cluster = Cluster {
                 simulator: self,
                 runtime: &runtime,
-                below,
+                backend,
                 nodes: RefCell::default(),
             };
-            cluster.start_missing().await;
+            cluster.start_stopped_nodes().await;
             let store = Mailstore::new(cluster.client(0));
-            let made = store.account(self.account.account, self.account.group);
-            made.ensure(None).await.expect("there is no fault yet");
-            let run = Run::new(&cluster, seed, USER.to_owned(), is_calm, lie);
+            let account_store = store.account(self.account.account, self.account.group);
+            account_store.ensure(None).await.expect("there is no fault yet");
+            let run = Run::new(&cluster, seed, USER.to_owned(), is_fault_free, injected_bug);
             run.prepare().await;
-            match is_calm {
+            match is_fault_free {
                 true => run.run_clients().await,
                 false => drop(join(run.run_clients(), cluster.inject_faults(&run, seed)).await),
             }
@@ -142,7 +144,11 @@ impl Simulator {
         };
         let world = Arc::new(World::new(seed, shape).with_state_machine(Arc::new(MailMachine)));
         world.start_machines().await.expect("empty disks start");
-        let running: Vec<_> = world.machines.iter().filter_map(|it| it.replicator()).collect();
+        let running: Vec<_> = world
+            .machines
+            .iter()
+            .filter_map(|machine| machine.replicator())
+            .collect();
         loop {
             for (_, replicator) in &running {
                 if replicator.raise_level(group, Level::MAX_SUPPORTED).await == Ok(Some(Level::MAX_SUPPORTED)) {
@@ -176,20 +182,20 @@ struct Node {
 struct Cluster<'a> {
     simulator: &'a Simulator,
     runtime: &'a Runtime,
-    below: Backend,
+    backend: Backend,
     nodes: RefCell<[Option<Node>; NODES]>,
 }
 
 impl Cluster<'_> {
     fn client(&self, node: usize) -> Arc<dyn GroupClient> {
-        match &self.below {
+        match &self.backend {
             Backend::Lagging(group) => group.client(node),
             Backend::Replicated(world) => Arc::new(world.machines[node].replicator().expect("the node is running").1),
         }
     }
 
-    async fn start_missing(&self) {
-        if let Backend::Replicated(world) = &self.below {
+    async fn start_stopped_nodes(&self) {
+        if let Backend::Replicated(world) = &self.backend {
             nemesis::restart_all(world)
                 .await
                 .expect("nodes start on what their disks hold");
@@ -216,14 +222,14 @@ impl Cluster<'_> {
         let auth = Authenticator::new(shared.directory.clone()).expect("the system has random bytes");
         // The first login hashes on another thread, which no seed controls. Later logins hit the password cache.
         let password = Secret::new("demo".to_owned());
-        let first = self.runtime.block_on(auth.log_in(USER, &password, CLIENT));
-        first.expect("the password is right");
+        let first_login = self.runtime.block_on(auth.log_in(USER, &password, CLIENT));
+        first_login.expect("the password is right");
         let session = SessionContext {
             auth: Arc::new(auth),
             access: Access::new(shared.directory.clone()),
             refusals: Arc::default(),
             settings,
-            stopping: shared.never_stops.subscribe(),
+            stopping: shared.shutdown_sender.subscribe(),
         };
         Arc::new(ImapContext {
             session: Arc::new(session),
@@ -240,13 +246,13 @@ impl Cluster<'_> {
     fn crash(&self, node: usize) {
         let sessions = self.nodes.borrow_mut()[node].take().map(|node| node.sessions);
         sessions.iter().flatten().for_each(AbortHandle::abort);
-        if let Backend::Replicated(world) = &self.below {
+        if let Backend::Replicated(world) = &self.backend {
             world.crash(&world.machines[node], nemesis::random_crash(world));
         }
     }
 
     fn set_failing_calls(&self, fail: bool) {
-        if let Backend::Lagging(group) = &self.below {
+        if let Backend::Lagging(group) = &self.backend {
             group.has_faults.store(fail, Ordering::Relaxed);
         }
     }
@@ -258,20 +264,21 @@ impl Cluster<'_> {
         for _ in 0..NODE_FAULTS {
             self.sleep(Duration::from_millis(rng.random_range(10..200))).await;
             let node = rng.random_range(0..NODES);
-            let (kind, lasting_ms) = self.inject_node_fault(node, rng.random_range(0..6));
-            run.note_fault(kind, &format!("at n{}", node + 1));
-            self.sleep(Duration::from_millis(rng.random_range(0..lasting_ms))).await;
-            if let Backend::Replicated(world) = &self.below {
+            let (kind, max_duration_ms) = self.inject_node_fault(node, rng.random_range(0..6));
+            run.record_fault(kind, &format!("at n{}", node + 1));
+            self.sleep(Duration::from_millis(rng.random_range(0..max_duration_ms)))
+                .await;
+            if let Backend::Replicated(world) = &self.backend {
                 world.network.heal();
                 unfit::set_unfit(&world.machines[node], Vec::new());
             }
-            self.start_missing().await;
+            self.start_stopped_nodes().await;
         }
     }
 
     /// Returns the name of the fault, and for how many milliseconds it may last.
     fn inject_node_fault(&self, node: usize, choice: u32) -> (&'static str, u64) {
-        let Backend::Replicated(world) = &self.below else {
+        let Backend::Replicated(world) = &self.backend else {
             self.crash(node);
             return ("crash", 50);
         };
@@ -307,14 +314,14 @@ impl Servers for Cluster<'_> {
     async fn connect(&self, node: usize) -> Option<DuplexStream> {
         let mut nodes = self.nodes.borrow_mut();
         let node = nodes[node].as_mut()?;
-        let (ours, theirs) = tokio::io::duplex(STREAM_BYTES);
-        let connection = Connection::plain(theirs, Peer::Ip(CLIENT), None);
+        let (client_end, server_end) = tokio::io::duplex(STREAM_BYTES);
+        let connection = Connection::plain(server_end, Peer::Ip(CLIENT), None);
         let (session, handle) = abortable(imap_server::serve(connection, node.imap_context.clone()));
         node.sessions.push(handle);
         simulation::spawn(async move {
             let _crashed = session.await;
         });
-        Some(ours)
+        Some(client_end)
     }
 
     async fn sleep(&self, time: Duration) {

@@ -13,14 +13,14 @@ struct Script {
     clients: [Connection; 3],
 }
 
-fn both() -> Set {
+fn both_messages() -> Set {
     let (by_uid, ranges) = (false, vec![(1, Some(2))]);
     Set { by_uid, ranges }
 }
 
 fn store(change: Change) -> Command {
     Command::Store {
-        set: both(),
+        set: both_messages(),
         change,
         is_silent: true,
         unchanged_since: None,
@@ -42,7 +42,8 @@ impl Script {
         );
         for client in 0..3 {
             let (name, is_read_only, cache) = ("INBOX".to_owned(), false, None);
-            let opened = "* FLAGS ()|* 2 EXISTS|* 0 RECENT|* OK [UIDVALIDITY 7] .|* OK [UIDNEXT 3] .|OK [READ-WRITE] .";
+            let select_responses =
+                "* FLAGS ()|* 2 EXISTS|* 0 RECENT|* OK [UIDVALIDITY 7] .|* OK [UIDNEXT 3] .|OK [READ-WRITE] .";
             script.exchange(
                 client,
                 Command::Select {
@@ -50,10 +51,10 @@ impl Script {
                     is_read_only,
                     cache,
                 },
-                opened,
+                select_responses,
             );
             let flags = "* 1 FETCH (UID 1 FLAGS ())|* 2 FETCH (UID 2 FLAGS ())|OK .";
-            script.exchange(client, Command::Fetch(both(), Items::Flags), flags);
+            script.exchange(client, Command::Fetch(both_messages(), Items::Flags), flags);
         }
         script
     }
@@ -91,7 +92,7 @@ impl Script {
 #[test]
 fn unanswered_command_is_atomic_and_never_reverted() {
     let seen = "\\Seen";
-    for (looks, is_allowed) in [
+    for (observations, is_allowed) in [
         ([("", ""), ("", "")], true),
         ([("", ""), (seen, seen)], true),
         ([("", ""), (seen, "")], false),
@@ -100,10 +101,10 @@ fn unanswered_command_is_atomic_and_never_reverted() {
         let mut script = Script::new();
         script.send(0, store(Change::Add(Flags::SEEN)));
         script.clients[0].end(&mut script.history);
-        looks
+        observations
             .iter()
             .for_each(|(first, second)| script.observe_flags(first, second));
-        assert_eq!(script.broken_rule().is_none(), is_allowed, "{looks:?}");
+        assert_eq!(script.broken_rule().is_none(), is_allowed, "{observations:?}");
     }
 }
 
@@ -162,7 +163,7 @@ fn change_must_not_be_visible_before_its_command_began() {
 fn fetch_may_show_an_old_state_and_noop_may_not() {
     let old = "* 1 FETCH (FLAGS ())|* 2 FETCH (FLAGS ())|OK .";
     for (command, broken) in [
-        (Command::Fetch(both(), Items::Flags), None),
+        (Command::Fetch(both_messages(), Items::Flags), None),
         (Command::Noop, Some(Rule::Fresh)),
     ] {
         let mut script = Script::new();

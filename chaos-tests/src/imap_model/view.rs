@@ -23,7 +23,7 @@ pub(super) struct Entry {
     pub(super) version: Option<(u64, Flags)>,
     is_recent: bool,
     /// The last step that observed this message's flags.
-    seen_by: Option<usize>,
+    last_flags_step: Option<usize>,
 }
 
 /// A cache that SELECT has updated. It is tracked until the client knows the UIDs of the view.
@@ -41,12 +41,12 @@ pub(super) struct View {
     pub(super) validity: u32,
     pub(super) is_read_only: bool,
     /// The transcript line of the SELECT that opened the view.
-    pub(super) opened: Line,
+    pub(super) select_line: Line,
     /// The first line of the last command that had to show all acknowledged changes.
     pub(super) fresh_since: Line,
     pub(super) entries: Vec<Entry>,
     /// The count in the last RECENT response.
-    pub(super) recent: u32,
+    pub(super) recent_count: u32,
     /// The UIDs that have left the view, in that order.
     pub(super) removed_uids: Vec<u32>,
     /// The HIGHESTMODSEQ that the SELECT reported.
@@ -72,7 +72,7 @@ impl View {
     }
 
     /// Returns the messages in a sequence set.
-    pub(super) fn named(&self, set: &Set) -> Vec<Entry> {
+    pub(super) fn entries_in(&self, set: &Set) -> Vec<Entry> {
         let number = |seq: u32, entry: &Entry| if set.by_uid { entry.uid.unwrap_or(0) } else { seq };
         let last = self.entries.last().map_or(0, |entry| number(self.len(), entry));
         let numbered = (1..).zip(&self.entries);
@@ -108,17 +108,17 @@ impl View {
         }
     }
 
-    fn claim(&mut self, rule: Rule, at: usize, fact: Fact, history: &mut History) {
-        let entry = &mut self.entries[at];
+    fn claim(&mut self, rule: Rule, index: usize, fact: Fact, history: &mut History) {
+        let entry = &mut self.entries[index];
         let claim = Claim::Message(self.validity, MessageRef::Slot(entry.slot), fact);
         if matches!(fact, Fact::Flags(_) | Fact::Flag(..)) {
-            entry.seen_by = Some(history.claim(rule, self.fresh_since, entry.seen_by, claim));
+            entry.last_flags_step = Some(history.claim(rule, self.fresh_since, entry.last_flags_step, claim));
         } else {
             history.claim(rule, self.fresh_since, None, claim);
         }
     }
 
-    fn at(&self, number: u32) -> Result<usize, Breach> {
+    fn index_of(&self, number: u32) -> Result<usize, Breach> {
         require!(number <= self.len(), Numbers, "the session has {} messages", self.len());
         Ok(number as usize - 1)
     }
@@ -137,8 +137,8 @@ impl View {
     }
 
     pub(super) fn expunge(&mut self, number: u32, history: &mut History) -> Result<(), Breach> {
-        let at = self.at(number)?;
-        if let Some(uid) = self.entries.remove(at).uid {
+        let index = self.index_of(number)?;
+        if let Some(uid) = self.entries.remove(index).uid {
             self.record_removal(uid, history);
         }
         Ok(())
@@ -148,21 +148,23 @@ impl View {
     /// the UID-less entries at that position is removed. Removing the first ensures that no other entry is assigned the UID of a
     /// later message.
     pub(super) fn vanish(&mut self, uid: u32, history: &mut History) -> Result<(), Breach> {
-        let below = self
+        let previous_index = self
             .entries
             .iter()
-            .rposition(|entry| entry.uid.is_some_and(|it| it < uid));
-        let at = self.position(uid).unwrap_or(below.map_or(0, |below| below + 1));
-        let fits = self
+            .rposition(|entry| entry.uid.is_some_and(|other_uid| other_uid < uid));
+        let index = self
+            .position(uid)
+            .unwrap_or(previous_index.map_or(0, |previous_index| previous_index + 1));
+        let is_candidate = self
             .entries
-            .get(at)
-            .is_some_and(|entry| entry.uid.is_none_or(|it| it == uid));
+            .get(index)
+            .is_some_and(|entry| entry.uid.is_none_or(|other_uid| other_uid == uid));
         require!(
-            fits && !self.removed_uids.contains(&uid),
+            is_candidate && !self.removed_uids.contains(&uid),
             Numbers,
             "the session has no UID {uid}"
         );
-        self.entries.remove(at);
+        self.entries.remove(index);
         self.record_removal(uid, history);
         Ok(())
     }
@@ -182,48 +184,48 @@ impl View {
 
     /// Processes a FETCH response. Returns the slot of the message.
     pub(super) fn fetch(&mut self, number: u32, fetched: Fetched, history: &mut History) -> Result<usize, Breach> {
-        let at = self.at(number)?;
+        let index = self.index_of(number)?;
         if let Some(uid) = fetched.uid {
-            self.learn_uid(at, uid, fetched.flags.is_some(), history)?;
+            self.learn_uid(index, uid, fetched.flags.is_some(), history)?;
         }
         if let Some(content) = fetched.content {
-            self.claim(Rule::Content, at, Fact::Is(content), history);
+            self.claim(Rule::Content, index, Fact::Is(content), history);
         }
         let Some(flags) = fetched.flags else {
-            return Ok(self.entries[at].slot);
+            return Ok(self.entries[index].slot);
         };
-        self.claim(Rule::Flags, at, Fact::Flags(flags), history);
-        let entry = &mut self.entries[at];
+        self.claim(Rule::Flags, index, Fact::Flags(flags), history);
+        let entry = &mut self.entries[index];
         (entry.flags, entry.is_assumed, entry.is_recent) = (Some(flags), false, fetched.is_recent);
         let Entry { slot, uid, .. } = *entry;
         if let Some(uid) = uid {
             // EXAMINE shows `\Recent` without clearing it (RFC 3501, section 6.3.2).
             if fetched.is_recent && !self.is_read_only {
-                let first = *history.recent.entry((self.validity, uid)).or_insert(self.opened);
+                let first = *history.recent.entry((self.validity, uid)).or_insert(self.select_line);
                 require!(
-                    first == self.opened,
+                    first == self.select_line,
                     Recent,
                     "UID {uid} is recent since line {first}, too"
                 );
             }
             if let Some(modseq) = fetched.modseq {
-                self.note_version(at, uid, (modseq, flags), history);
+                self.record_version(index, uid, (modseq, flags), history);
             }
         }
         Ok(slot)
     }
 
-    fn learn_uid(&mut self, at: usize, uid: u32, has_flags: bool, history: &mut History) -> Result<(), Breach> {
-        if let Some(known) = self.entries[at].uid {
-            require!(known == uid, Numbers, "this number had UID {known}");
+    fn learn_uid(&mut self, index: usize, uid: u32, has_flags: bool, history: &mut History) -> Result<(), Breach> {
+        if let Some(known_uid) = self.entries[index].uid {
+            require!(known_uid == uid, Numbers, "this number had UID {known_uid}");
             return Ok(());
         }
-        let (before, after) = self.entries.split_at(at);
+        let (before, after) = self.entries.split_at(index);
         let ascends = before.iter().filter_map(|entry| entry.uid).all(|other| other < uid)
             && after.iter().filter_map(|entry| entry.uid).all(|other| other > uid);
         require!(ascends, Numbers, "UIDs do not ascend with the sequence numbers");
         require!(!self.removed_uids.contains(&uid), Numbers, "UID {uid} was expunged");
-        let entry = &mut self.entries[at];
+        let entry = &mut self.entries[index];
         (entry.uid, history.slots[entry.slot]) = (Some(uid), Some(uid));
         let Some(resync) = &mut self.resync else { return Ok(()) };
         match resync.expected.remove(&uid) {
@@ -237,11 +239,11 @@ impl View {
 
     /// Records and checks a message's MODSEQ (RFC 7162, section 3.1). The RFC says nothing about the MODSEQ of an expunged
     /// message.
-    fn note_version(&mut self, at: usize, uid: u32, (modseq, flags): (u64, Flags), history: &mut History) {
-        let before = self.entries[at].version.replace((modseq, flags));
-        let falls = before.is_some_and(|(before, _)| modseq < before);
+    fn record_version(&mut self, index: usize, uid: u32, (modseq, flags): (u64, Flags), history: &mut History) {
+        let before = self.entries[index].version.replace((modseq, flags));
+        let has_decreased = before.is_some_and(|(before, _)| modseq < before);
         let is_ambiguous = *history.versions.entry((self.validity, uid, modseq)).or_insert(flags) != flags;
-        if falls || is_ambiguous {
+        if has_decreased || is_ambiguous {
             self.claim_gone(Rule::ModSeq, uid, history);
         }
         let highest = history.modseqs.entry(self.validity).or_default();
@@ -265,13 +267,13 @@ impl View {
 
     /// RECENT counts the messages with `\Recent`, as far as the client knows their flags.
     pub(super) fn check_recent(&self) -> Result<(), Breach> {
-        let told = self
+        let reported = self
             .entries
             .iter()
             .filter(|entry| entry.flags.is_some() && !entry.is_assumed);
-        let (recent, others): (Vec<&Entry>, _) = told.partition(|entry| entry.is_recent);
+        let (recent, others): (Vec<&Entry>, _) = reported.partition(|entry| entry.is_recent);
         let possible = recent.len()..=self.entries.len() - others.len();
-        let count = self.recent as usize;
+        let count = self.recent_count as usize;
         require!(
             possible.contains(&count),
             Recent,
@@ -293,28 +295,32 @@ impl View {
             false => (1..=self.len()).map(Some).collect(),
         };
         let are_known = numbers.contains(&None) || found.iter().all(|number| numbers.contains(&Some(*number)));
-        require!(are_known, Search, "SEARCH finds a message that the session does not have");
-        for (at, number) in numbers.into_iter().enumerate() {
+        require!(
+            are_known,
+            Search,
+            "SEARCH finds a message that the session does not have"
+        );
+        for (index, number) in numbers.into_iter().enumerate() {
             let Some(number) = number else { continue };
-            let (entry, is_found) = (self.entries[at], found.contains(&number));
+            let (entry, is_found) = (self.entries[index], found.contains(&number));
             match (key, entry.flags.filter(|_| !entry.is_assumed)) {
                 (Key::Within(set), _) => {
-                    let is_named = self.named(set).iter().any(|named| named.slot == entry.slot);
+                    let is_named = self.entries_in(set).iter().any(|named| named.slot == entry.slot);
                     require!(is_found == is_named, Search, "SEARCH is wrong about message {number}");
                 }
-                (Key::Flag(flag, is_wanted), Some(told)) => {
-                    let matches = told.has(*flag) == *is_wanted;
+                (Key::Flag(flag, is_wanted), Some(reported_flags)) => {
+                    let matches = reported_flags.has(*flag) == *is_wanted;
                     require!(
                         is_found == matches,
                         Search,
-                        "the session has shown {told:?} for {number}"
+                        "the session has shown {reported_flags:?} for {number}"
                     );
                 }
                 (Key::Flag(flag, is_wanted), None) => {
-                    self.claim(Rule::Search, at, Fact::Flag(*flag, is_found == *is_wanted), history);
+                    self.claim(Rule::Search, index, Fact::Flag(*flag, is_found == *is_wanted), history);
                 }
-                (Key::Subject(content), _) if is_found => self.claim(Rule::Search, at, Fact::Is(*content), history),
-                (Key::Subject(content), _) => self.claim(Rule::Search, at, Fact::IsNot(*content), history),
+                (Key::Subject(content), _) if is_found => self.claim(Rule::Search, index, Fact::Is(*content), history),
+                (Key::Subject(content), _) => self.claim(Rule::Search, index, Fact::IsNot(*content), history),
             }
         }
         Ok(())

@@ -26,7 +26,7 @@ pub struct Block {
 pub fn blocks(page: &str) -> Result<Vec<Block>, String> {
     let mut blocks = Vec::new();
     let mut lines = page.lines().enumerate();
-    while let Some((at, line)) = lines.next() {
+    while let Some((index, line)) = lines.next() {
         let Some(info) = line.strip_prefix("```") else { continue };
         let body: Vec<&str> = lines
             .by_ref()
@@ -34,18 +34,18 @@ pub fn blocks(page: &str) -> Result<Vec<Block>, String> {
             .take_while(|line| *line != "```")
             .collect();
         let Some(info) = info.strip_prefix("sh") else { continue };
-        let wrong = |what: &str| format!("line {}: {what}", at + 1);
+        let error_at_line = |problem: &str| format!("line {}: {problem}", index + 1);
         let info = info
             .strip_prefix(" on ")
-            .ok_or_else(|| wrong("it does not say where it runs"))?;
-        let (places, left_out) = match info.split_once(", not in the test: ") {
-            Some((places, reason)) => (places, Some(reason.to_owned())),
+            .ok_or_else(|| error_at_line("it does not say where it runs"))?;
+        let (hosts, skip_reason) = match info.split_once(", not in the test: ") {
+            Some((hosts, reason)) => (hosts, Some(reason.to_owned())),
             None => (info, None),
         };
         blocks.push(Block {
-            line: at + 1,
-            hosts: places.split_whitespace().map(str::to_owned).collect(),
-            skip_reason: left_out,
+            line: index + 1,
+            hosts: hosts.split_whitespace().map(str::to_owned).collect(),
+            skip_reason,
             text: body.join("\n") + "\n",
         });
     }

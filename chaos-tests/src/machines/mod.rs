@@ -24,7 +24,7 @@ use nix::pty::{OpenptyResult, openpty};
 use tempfile::TempDir;
 
 pub use blocks::{Block, blocks};
-use limits::{BLOCK_WITHIN, DISK_BYTES, JOURNAL_LINES, WORLD_WITHIN};
+use limits::{BLOCK_TIMEOUT, DISK_BYTES, JOURNAL_LINES, MACHINES_START_TIMEOUT};
 
 /// The host that represents the rest of the world, `192.0.2.1`.
 pub const OUTSIDE: &str = "outside";
@@ -43,7 +43,7 @@ pub struct MachineSpec {
 }
 
 /// Three machines without disks.
-pub const THREE: [MachineSpec; 3] = [
+pub const THREE_MACHINES: [MachineSpec; 3] = [
     MachineSpec {
         name: "n1",
         address: "192.0.2.11",
@@ -64,10 +64,10 @@ pub const THREE: [MachineSpec; 3] = [
 /// A set of running machines.
 pub struct World {
     dir: TempDir,
-    first: Child,
+    unshare_process: Child,
     /// The PID of the first process in the PID namespace, as the host sees it.
-    inside: String,
-    shapes: Vec<MachineSpec>,
+    init_pid: String,
+    specs: Vec<MachineSpec>,
     /// Held open, so that the disks last as long as this value.
     _disks: Vec<File>,
 }
@@ -78,9 +78,9 @@ pub struct CommandResult {
     /// Whether the command exited with 0.
     pub is_success: bool,
     /// The command's standard output.
-    pub output: String,
+    pub stdout: String,
     /// The command's standard error.
-    pub errors: String,
+    pub stderr: String,
 }
 
 /// Checks whether this host can run machines.
@@ -88,12 +88,12 @@ pub struct CommandResult {
 /// # Errors
 /// The reason why this host cannot run machines.
 pub fn check_host_support() -> Result<(), String> {
-    let try_all = "mount -t tmpfs tmpfs /mnt && ip link add type veth && \
+    let probe_script = "mount -t tmpfs tmpfs /mnt && ip link add type veth && \
                    nft 'add table inet t; add chain inet t c { type filter hook input priority 0; }' && losetup -f";
     let mut unshare = Command::new("unshare");
-    unshare.args(["--mount", "--net", "--pid", "--fork", "sh", "-c", try_all]);
-    let tried = unshare.env("PATH", ADMIN_PATH).output();
-    match tried {
+    unshare.args(["--mount", "--net", "--pid", "--fork", "sh", "-c", probe_script]);
+    let probe_result = unshare.env("PATH", ADMIN_PATH).output();
+    match probe_result {
         Err(error) => Err(format!("unshare does not run: {error}")),
         Ok(output) if output.status.success() => Ok(()),
         Ok(output) => Err(String::from_utf8_lossy(&output.stderr).trim().to_owned()),
@@ -124,12 +124,12 @@ pub fn should_skip() -> bool {
 /// # Panics
 /// When a step fails.
 #[must_use]
-pub fn run_steps(script: &str, shapes: &[MachineSpec], steps: &str) -> String {
+pub fn run_steps(script: &str, specs: &[MachineSpec], steps: &str) -> String {
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let built = &*crate::process::directory();
-    let world = World::start(shapes, &source, built);
-    let shared = world.shared();
-    let variables = [("SOURCE", &*source), ("BUILT", built), ("SHARED", &shared)];
+    let binaries_dir = &*crate::process::directory();
+    let world = World::start(specs, &source, binaries_dir);
+    let shared = world.shared_dir();
+    let variables = [("SOURCE", &*source), ("BUILT", binaries_dir), ("SHARED", &shared)];
     let variables = variables.map(|(name, path)| (name, path.to_str().expect("UTF-8")));
     let steps = format!(". \"$SOURCE/chaos-tests/machines/{script}\"\n{steps}");
     world.run_checked(OUTSIDE, &steps, "", &variables)
@@ -141,7 +141,7 @@ impl World {
     /// # Panics
     /// When the setup is denied. Call [`check_host_support`] first.
     #[must_use]
-    pub fn start(shapes: &[MachineSpec], source: &Path, built: &Path) -> Self {
+    pub fn start(specs: &[MachineSpec], source: &Path, binaries_dir: &Path) -> Self {
         let dir = tempfile::Builder::new()
             .prefix("holdfast-machines-")
             .tempdir()
@@ -149,10 +149,10 @@ impl World {
         let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("machines");
         let mut disks = Vec::new();
         let mut descriptions = Vec::new();
-        for shape in shapes {
-            let mut description = format!("{}:{}", shape.name, shape.address);
-            for number in 0..shape.disks {
-                let (disk, numbers) = attach(&dir.path().join(format!("{}-{number}.disk", shape.name)));
+        for spec in specs {
+            let mut description = format!("{}:{}", spec.name, spec.address);
+            for number in 0..spec.disks {
+                let (disk, numbers) = attach_disk(&dir.path().join(format!("{}-{number}.disk", spec.name)));
                 disks.push(disk);
                 description = format!("{description}:{numbers}");
             }
@@ -164,19 +164,19 @@ impl World {
         unshare
             .args(["--mount", "--net", "--pid", "--uts", "--fork", "--kill-child", "bash"])
             .arg(scripts.join("world.sh"))
-            .args([memory.as_path(), source, built, &scripts.join("bin")])
+            .args([memory.as_path(), source, binaries_dir, &scripts.join("bin")])
             .args(descriptions)
             .env("PATH", ADMIN_PATH)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped());
-        let mut first = unshare.spawn().expect("unshare runs");
-        await_ready(&mut first);
-        let inside = child_of(first.id());
+        let mut unshare_process = unshare.spawn().expect("unshare runs");
+        await_ready(&mut unshare_process);
+        let init_pid = child_of(unshare_process.id());
         Self {
             dir,
-            first,
-            inside,
-            shapes: shapes.to_vec(),
+            unshare_process,
+            init_pid,
+            specs: specs.to_vec(),
             _disks: disks,
         }
     }
@@ -184,7 +184,7 @@ impl World {
     /// Returns the path, on the [`OUTSIDE`] host, of the directory that each machine sees as `/run/machines`. For each machine,
     /// the file `NAME.pid` in that directory holds the PID of one of its processes.
     #[must_use]
-    pub fn shared(&self) -> PathBuf {
+    pub fn shared_dir(&self) -> PathBuf {
         self.dir.path().join("memory/shared")
     }
 
@@ -197,13 +197,13 @@ impl World {
         let OpenptyResult { master, slave } = openpty(None, None).expect("a terminal");
         let mut enter = Command::new("timeout");
         enter
-            .args(["--kill-after=5", &BLOCK_WITHIN.as_secs().to_string()])
+            .args(["--kill-after=5", &BLOCK_TIMEOUT.as_secs().to_string()])
             .args([
                 "setsid",
                 "--ctty",
                 "nsenter",
                 "-t",
-                &self.inside,
+                &self.init_pid,
                 "-m",
                 "-n",
                 "-u",
@@ -211,7 +211,7 @@ impl World {
                 "--",
             ]);
         if host != OUTSIDE {
-            let pid = self.shared().join(format!("{host}.pid"));
+            let pid = self.shared_dir().join(format!("{host}.pid"));
             let script = "exec nsenter -t $(cat \"$0\") -m -n -u -- \"$@\"";
             enter.args(["sh", "-c", script]).arg(pid);
         }
@@ -222,15 +222,17 @@ impl World {
             .stdin(slave)
             .stdout(Stdio::piped())
             .stderr(Stdio::piped());
-        let mut typing = File::from(master);
-        typing.write_all(input.as_bytes()).expect("the terminal buffers the input");
+        let mut terminal = File::from(master);
+        terminal
+            .write_all(input.as_bytes())
+            .expect("the terminal buffers the input");
         let output = enter.output().expect("timeout and nsenter run");
         // Dropping this hangs up the terminal, so do it only after the commands have ended.
-        drop(typing);
+        drop(terminal);
         CommandResult {
             is_success: output.status.success(),
-            output: String::from_utf8_lossy(&output.stdout).into_owned(),
-            errors: String::from_utf8_lossy(&output.stderr).into_owned(),
+            stdout: String::from_utf8_lossy(&output.stdout).into_owned(),
+            stderr: String::from_utf8_lossy(&output.stderr).into_owned(),
         }
     }
 
@@ -238,42 +240,42 @@ impl World {
     ///
     /// # Panics
     /// When the commands fail. The message includes the machines' journals.
-    pub fn run_checked(&self, place: &str, commands: &str, input: &str, variables: &[(&str, &str)]) -> String {
-        let ended = self.run(place, commands, input, variables);
+    pub fn run_checked(&self, host: &str, commands: &str, input: &str, variables: &[(&str, &str)]) -> String {
+        let result = self.run(host, commands, input, variables);
         assert!(
-            ended.is_success,
-            "on {place}:\n{commands}\nwrote:\n{}\ncomplained:\n{}\n{}",
-            ended.output,
-            ended.errors,
+            result.is_success,
+            "on {host}:\n{commands}\nwrote:\n{}\ncomplained:\n{}\n{}",
+            result.stdout,
+            result.stderr,
             self.journals()
         );
-        ended.output
+        result.stdout
     }
 
     /// The end of each unit's journal, on all machines.
     #[must_use]
     pub fn journals(&self) -> String {
         let tail = format!("tail -v -n {JOURNAL_LINES} /var/log/units/*.log");
-        let shown = self.shapes.iter().map(|shape| {
-            let ended = self.run(shape.name, &tail, "", &[]);
-            format!("{}: {}{}", shape.name, ended.output, ended.errors)
+        let tails = self.specs.iter().map(|spec| {
+            let result = self.run(spec.name, &tail, "", &[]);
+            format!("{}: {}{}", spec.name, result.stdout, result.stderr)
         });
-        shown.collect()
+        tails.collect()
     }
 }
 
 impl Drop for World {
     fn drop(&mut self) {
         // Closing its input ends the first process and all its descendants.
-        drop(self.first.stdin.take());
+        drop(self.unshare_process.stdin.take());
         // If closing the input does not end the first process, its supervising command does.
-        let _ = self.first.wait();
+        let _ = self.unshare_process.wait();
     }
 }
 
 /// Attaches a new disk, and returns it with its major and minor number. The disk lasts while the file is open or the disk is
 /// mounted.
-fn attach(backing: &PathBuf) -> (File, String) {
+fn attach_disk(backing: &PathBuf) -> (File, String) {
     let file = File::create(backing).expect("a file");
     file.set_len(DISK_BYTES).expect("a sparse file can be created");
     let losetup = |arguments: &[&str]| {
@@ -294,21 +296,24 @@ fn attach(backing: &PathBuf) -> (File, String) {
 }
 
 /// Waits until the machines are ready.
-fn await_ready(first: &mut Child) {
-    let output = first.stdout.take().expect("stdout is piped");
-    let (ready_tx, told) = mpsc::channel();
+fn await_ready(unshare_process: &mut Child) {
+    let output = unshare_process.stdout.take().expect("stdout is piped");
+    let (ready_tx, ready_rx) = mpsc::channel();
     thread::spawn(move || {
         let mut line = String::new();
         let read = BufReader::new(output).read_line(&mut line);
         // If the receiver is gone, the test has timed out.
         let _ = ready_tx.send(read.map(|_| line));
     });
-    let line = told.recv_timeout(WORLD_WITHIN);
+    let line = ready_rx.recv_timeout(MACHINES_START_TIMEOUT);
     let is_ready = matches!(&line, Ok(Ok(line)) if line == "ready\n");
     if !is_ready {
-        drop(first.stdin.take());
-        let _ = first.kill();
-        panic!("the machines were not ready within {} s: {line:?}", WORLD_WITHIN.as_secs());
+        drop(unshare_process.stdin.take());
+        let _ = unshare_process.kill();
+        panic!(
+            "the machines were not ready within {} s: {line:?}",
+            MACHINES_START_TIMEOUT.as_secs()
+        );
     }
 }
 

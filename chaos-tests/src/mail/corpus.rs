@@ -10,8 +10,8 @@ use super::{Message, crlf};
 #[must_use]
 pub fn corpus() -> Vec<Message> {
     let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace");
-    let beside = workspace.parent().map(|above| above.join("shared/corpus"));
-    let Some(root) = beside.filter(|dir| dir.is_dir()) else {
+    let corpus_dir = workspace.parent().map(|parent_dir| parent_dir.join("shared/corpus"));
+    let Some(root) = corpus_dir.filter(|dir| dir.is_dir()) else {
         return Vec::new();
     };
     let message = |path: PathBuf| {

@@ -26,13 +26,13 @@ impl Ledger {
     ///
     /// # Panics
     /// When another message had the same sender.
-    pub fn delivered(&mut self, sender: String, user: String, name: String, bytes: Vec<u8>) {
+    pub fn record_delivered(&mut self, sender: String, user: String, name: String, bytes: Vec<u8>) {
         let before = self.delivered.insert(sender, Entry { name, user, bytes });
         assert!(before.is_none(), "two messages of one sender: {before:?}");
     }
 
     /// Records an APPEND. The message is expected unchanged.
-    pub fn appended(&mut self, user: String, name: String, bytes: Vec<u8>) {
+    pub fn record_appended(&mut self, user: String, name: String, bytes: Vec<u8>) {
         self.appended.push(Entry { name, user, bytes });
     }
 
@@ -46,31 +46,31 @@ impl Ledger {
     /// Compares `stored`, all messages of one user, with the expected messages. `transform` is the protocol's transformation of
     /// outgoing bytes. Returns one sentence for each difference.
     #[must_use]
-    pub fn faults(&self, user: &str, found: &[Vec<u8>], form: fn(&[u8]) -> Vec<u8>) -> Vec<String> {
+    pub fn differences(&self, user: &str, stored: &[Vec<u8>], transform: fn(&[u8]) -> Vec<u8>) -> Vec<String> {
         let mut faults = Vec::new();
-        let mut seen = BTreeSet::new();
+        let mut seen_senders = BTreeSet::new();
         let mut appended: BTreeMap<Vec<u8>, Vec<&str>> = BTreeMap::new();
         for entry in self.appended.iter().filter(|entry| entry.user == user) {
-            appended.entry(form(&entry.bytes)).or_default().push(&entry.name);
+            appended.entry(transform(&entry.bytes)).or_default().push(&entry.name);
         }
-        for message in found {
+        for message in stored {
             if let Some((sender, entry)) = sender(message).and_then(|sender| self.delivered.get_key_value(sender)) {
-                faults.extend(fault(sender, entry, user, message, form));
-                if !seen.insert(sender) {
+                faults.extend(describe_mismatch(sender, entry, user, message, transform));
+                if !seen_senders.insert(sender) {
                     faults.push(format!("{} is there twice", entry.name));
                 }
             } else if appended.get_mut(message).and_then(Vec::pop).is_none() {
                 faults.push(format!(
                     "nobody sent these {} octets: {}",
                     message.len(),
-                    start(message)
+                    leading_excerpt(message)
                 ));
             }
         }
         let lost = self
             .delivered
             .iter()
-            .filter(|(sender, entry)| entry.user == user && !seen.contains(sender));
+            .filter(|(sender, entry)| entry.user == user && !seen_senders.contains(sender));
         faults.extend(lost.map(|(_, entry)| format!("{} is lost", entry.name)));
         let lost = appended.into_values().flatten();
         faults.extend(lost.map(|name| format!("{name} is lost, or not as it was")));
@@ -86,23 +86,29 @@ fn sender(message: &[u8]) -> Option<&str> {
 }
 
 /// Describes what is wrong with one delivered message, if anything.
-fn fault(sender: &str, entry: &Entry, user: &str, found: &[u8], form: fn(&[u8]) -> Vec<u8>) -> Option<String> {
+fn describe_mismatch(
+    sender: &str,
+    entry: &Entry,
+    user: &str,
+    found: &[u8],
+    transform: fn(&[u8]) -> Vec<u8>,
+) -> Option<String> {
     let name = &entry.name;
     if entry.user != user {
         return Some(format!("{name} is of {}", entry.user));
     }
-    let expected = form(&entry.bytes);
+    let expected = transform(&entry.bytes);
     let Some(trace) = found.strip_suffix(expected.as_slice()) else {
-        let same = found
+        let common_suffix = found
             .iter()
             .rev()
             .zip(expected.iter().rev())
             .take_while(|(one, other)| one == other);
-        let same = same.count();
-        let (wanted, found) = (before_last(&expected, same), before_last(found, same));
-        let of = expected.len();
+        let common_suffix = common_suffix.count();
+        let (wanted, found) = (before_last(&expected, common_suffix), before_last(found, common_suffix));
+        let expected_len = expected.len();
         return Some(format!(
-            "{name}: of {of} octets the last {same} are right; before them {found} instead of {wanted}"
+            "{name}: of {expected_len} octets the last {common_suffix} are right; before them {found} instead of {wanted}"
         ));
     };
     let trace = String::from_utf8_lossy(trace);
@@ -118,21 +124,22 @@ fn is_trace(trace: &str, sender: &str, user: &str) -> bool {
     let Some(lines) = received.strip_suffix("\r\n") else {
         return false;
     };
-    let is_whole = |line: &str| !line.contains(['\r', '\n']);
+    let is_single_line = |line: &str| !line.contains(['\r', '\n']);
     let mut lines = lines.split("\r\n");
-    let is_first = |line: &str| line.starts_with("Received: from ") && is_whole(line);
-    let is_sound = lines.next().is_some_and(is_first) && lines.all(|line| line.starts_with('\t') && is_whole(line));
-    is_sound && received.contains(&format!("for <{user}>"))
+    let is_first = |line: &str| line.starts_with("Received: from ") && is_single_line(line);
+    let is_well_formed =
+        lines.next().is_some_and(is_first) && lines.all(|line| line.starts_with('\t') && is_single_line(line));
+    is_well_formed && received.contains(&format!("for <{user}>"))
 }
 
 /// Returns the text before the last `count` octets, and some of those octets.
 fn before_last(message: &[u8], count: usize) -> String {
-    let at = message.len() - count;
-    let near = &message[at.saturating_sub(40)..message.len().min(at + 20)];
-    format!("{:?}", String::from_utf8_lossy(near))
+    let offset = message.len() - count;
+    let excerpt = &message[offset.saturating_sub(40)..message.len().min(offset + 20)];
+    format!("{:?}", String::from_utf8_lossy(excerpt))
 }
 
-fn start(message: &[u8]) -> String {
+fn leading_excerpt(message: &[u8]) -> String {
     format!("{:?}", String::from_utf8_lossy(&message[..message.len().min(300)]))
 }
 
@@ -145,14 +152,14 @@ mod tests {
 
     fn ledger() -> Ledger {
         let mut ledger = Ledger::default();
-        ledger.delivered(
+        ledger.record_delivered(
             "m1@x".to_owned(),
             USER.to_owned(),
             "one".to_owned(),
             b"Subject: 1\r\n\r\n.\r\n".to_vec(),
         );
-        ledger.appended(USER.to_owned(), "two".to_owned(), b"Subject: 2\n\nx".to_vec());
-        ledger.appended("bob@demo.test".to_owned(), "three".to_owned(), b"three".to_vec());
+        ledger.record_appended(USER.to_owned(), "two".to_owned(), b"Subject: 2\n\nx".to_vec());
+        ledger.record_appended("bob@demo.test".to_owned(), "three".to_owned(), b"three".to_vec());
         ledger
     }
 
@@ -171,7 +178,7 @@ mod tests {
     }
 
     fn faults(found: &[Vec<u8>]) -> String {
-        ledger().faults(USER, found, <[u8]>::to_vec).join("; ")
+        ledger().differences(USER, found, <[u8]>::to_vec).join("; ")
     }
 
     #[test]
@@ -179,7 +186,7 @@ mod tests {
         assert_eq!(faults(&intact_messages()), "");
         let mut sent = intact_messages();
         sent[1] = b"Subject: 2\r\n\r\nx\r\n".to_vec();
-        assert_eq!(ledger().faults(USER, &sent, as_pop3_sends), Vec::<String>::new());
+        assert_eq!(ledger().differences(USER, &sent, as_pop3_sends), Vec::<String>::new());
         assert_eq!((ledger().count(USER), ledger().count("bob@demo.test")), (2, 1));
     }
 
@@ -201,19 +208,23 @@ mod tests {
     #[test]
     fn one_changed_octet_is_detected() {
         // The server may word the origin and the time as it likes.
-        let free = ["a by b", "; now"].map(|text| {
+        let variable_ranges = ["a by b", "; now"].map(|text| {
             let start = intact_messages()[0]
                 .windows(text.len())
                 .position(|window| window == text.as_bytes());
             start.map(|start| start..start + text.len()).expect("it is there")
         });
         for number in 0..2 {
-            let places = (0..intact_messages()[number].len())
-                .filter(|at| number == 1 || free.iter().all(|free| !free.contains(at)));
-            for at in places {
+            let offsets = (0..intact_messages()[number].len()).filter(|offset| {
+                number == 1
+                    || variable_ranges
+                        .iter()
+                        .all(|variable_ranges| !variable_ranges.contains(offset))
+            });
+            for offset in offsets {
                 let mut found = intact_messages();
-                found[number].remove(at);
-                assert!(!faults(&found).is_empty(), "{number} without {at}");
+                found[number].remove(offset);
+                assert!(!faults(&found).is_empty(), "{number} without {offset}");
             }
         }
     }
@@ -227,7 +238,7 @@ mod tests {
             delivered("m1@x", "bob@demo.test", "Subject: 1\r\n\r\n.\r\n"),
             b"three".to_vec(),
         ];
-        let faults = ledger().faults("bob@demo.test", &found, <[u8]>::to_vec);
+        let faults = ledger().differences("bob@demo.test", &found, <[u8]>::to_vec);
         assert_eq!(faults, ["one is of ann@demo.test"]);
     }
 }

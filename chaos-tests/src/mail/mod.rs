@@ -5,15 +5,15 @@
 //! Must not know: how messages are sent, and what a cluster is.
 
 mod corpus;
-mod form;
 mod ledger;
-mod odd;
-mod odd_mime;
 mod random;
+mod transform;
+mod unusual;
+mod unusual_mime;
 
 pub use corpus::corpus;
-pub use form::{Refusal, as_delivered, as_pop3_sends, as_smtp_carries, crlf, dot_stuffed, lf, smtp_refusal};
 pub use ledger::Ledger;
+pub use transform::{Refusal, as_delivered, as_pop3_sends, as_smtp_carries, crlf, dot_stuffed, lf, smtp_refusal};
 
 /// One message.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,8 +36,8 @@ impl Message {
 /// Returns the generated messages: each unusual case once, and `random` more that `seed` determines.
 #[must_use]
 pub fn generated(seed: u64, random: usize) -> Vec<Message> {
-    let mut messages = odd::messages();
-    messages.extend(odd_mime::messages());
+    let mut messages = unusual::messages();
+    messages.extend(unusual_mime::messages());
     messages.extend(random::messages(seed, random));
     messages
 }

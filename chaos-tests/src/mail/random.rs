@@ -12,10 +12,10 @@ const BODY_BYTES_MAX: usize = 200_000;
 
 /// Generates `count` random messages.
 pub(super) fn messages(seed: u64, count: usize) -> Vec<Message> {
-    let mut maker = Generator {
+    let mut generator = Generator {
         rng: StdRng::seed_from_u64(seed),
     };
-    (0..count).map(|number| maker.message(seed, number)).collect()
+    (0..count).map(|number| generator.message(seed, number)).collect()
 }
 
 struct Generator {
@@ -34,12 +34,12 @@ impl Generator {
         Message::new(format!("random {seed}.{number}, {damage}"), bytes)
     }
 
-    fn below(&mut self, bound: usize) -> usize {
+    fn random_below(&mut self, bound: usize) -> usize {
         self.rng.random_range(0..bound)
     }
 
     fn one_of<'a>(&mut self, choices: &[&'a str]) -> &'a str {
-        choices[self.below(choices.len())]
+        choices[self.random_below(choices.len())]
     }
 
     /// Returns a random size, strongly biased towards small values.
@@ -63,11 +63,11 @@ impl Generator {
             "Reply-To",
             "DKIM-Signature",
         ];
-        for _ in 0..self.below(25) {
+        for _ in 0..self.random_below(25) {
             let name = self.one_of(&NAMES);
             out.extend_from_slice(name.as_bytes());
             out.push(b':');
-            for _ in 0..=self.below(4) {
+            for _ in 0..=self.random_below(4) {
                 let length = self.size(150);
                 out.push(b' ');
                 self.line(length, out);
@@ -78,12 +78,12 @@ impl Generator {
 
     /// Appends `length` random octets of one randomly chosen class, without a line ending.
     fn line(&mut self, length: usize, out: &mut Vec<u8>) {
-        let kind = self.below(12);
+        let kind = self.random_below(12);
         for _ in 0..length {
             let byte = match kind {
                 0 => self.rng.random_range(1..=255),
                 1 => self.rng.random_range(0x80..=255),
-                2 => b".,;:<>()@\"\\="[self.below(12)],
+                2 => b".,;:<>()@\"\\="[self.random_below(12)],
                 _ => self.rng.random_range(0x20..0x7f),
             };
             out.push(if matches!(byte, b'\r' | b'\n') { b' ' } else { byte });
@@ -92,16 +92,16 @@ impl Generator {
 
     fn body(&mut self, out: &mut Vec<u8>) {
         let end = out.len() + self.size(BODY_BYTES_MAX);
-        let width = match self.below(8) {
+        let width = match self.random_below(8) {
             0 => 3,
             1 => 5_000,
             _ => 78,
         };
         while out.len() < end {
-            if self.below(10) == 0 {
+            if self.random_below(10) == 0 {
                 out.push(b'.');
             }
-            let length = self.below(width);
+            let length = self.random_below(width);
             self.line(length, out);
             out.extend_from_slice(b"\r\n");
         }
@@ -109,7 +109,7 @@ impl Generator {
 
     /// Writes the last fields of a header, and the content that they announce.
     fn entity(&mut self, depth: usize, out: &mut Vec<u8>) {
-        match self.below(if depth == 0 { 4 } else { 8 }) {
+        match self.random_below(if depth == 0 { 4 } else { 8 }) {
             0..4 => {
                 let kind = self.one_of(&[
                     "text/plain",
@@ -134,10 +134,10 @@ impl Generator {
     }
 
     fn multipart(&mut self, depth: usize, out: &mut Vec<u8>) {
-        let boundary = format!("=_{}", self.below(1_000_000));
+        let boundary = format!("=_{}", self.random_below(1_000_000));
         let subtype = self.one_of(&["mixed", "alternative", "related", "digest", "signed"]);
         out.extend_from_slice(format!("Content-Type: multipart/{subtype}; boundary=\"{boundary}\"\r\n\r\n").as_bytes());
-        for _ in 0..=self.below(3) {
+        for _ in 0..=self.random_below(3) {
             out.extend_from_slice(format!("--{boundary}\r\n").as_bytes());
             self.entity(depth - 1, out);
             out.extend_from_slice(b"\r\n");
@@ -151,10 +151,10 @@ impl Generator {
         // Preserve the first line, which makes the message unique.
         let start = bytes.iter().position(|byte| *byte == b'\n').map_or(0, |at| at + 1);
         let lines: Vec<usize> = (start..bytes.len()).filter(|at| bytes[*at - 1] == b'\n').collect();
-        let Some(&line) = lines.get(self.below(lines.len().max(1))) else {
+        let Some(&line) = lines.get(self.random_below(lines.len().max(1))) else {
             return "whole";
         };
-        match self.below(5) {
+        match self.random_below(5) {
             0 => {
                 bytes.truncate(line);
                 "cut off"
@@ -177,7 +177,7 @@ impl Generator {
                 "lines doubled"
             }
             _ => {
-                bytes[line - 1] = b"\0\r\nx"[self.below(4)];
+                bytes[line - 1] = b"\0\r\nx"[self.random_below(4)];
                 "one byte changed"
             }
         }

@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 use super::rig::Rig;
 use crate::fault_fs::{Call, CallFault, FileKind, Links, Listing, TracedCall};
 
-const BLOCK: usize = 32 << 10;
-const HEADER: usize = 7;
+const LOG_BLOCK_BYTES: usize = 32 << 10;
+const RECORD_HEADER_BYTES: usize = 7;
 
 pub(super) struct Case {
     /// The case's row in the report.
@@ -17,7 +17,7 @@ pub(super) struct Case {
 }
 
 pub(super) enum Fault {
-    Once(TracedCall, CallFault),
+    SingleCall(TracedCall, CallFault),
     NoLinks(Links),
     /// The file has different contents or is missing. The string describes the damage.
     Damage(PathBuf, Option<Vec<u8>>, String),
@@ -26,9 +26,9 @@ pub(super) enum Fault {
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Once(call, wrong) => write!(f, "{wrong:?} at {call:?}"),
+            Self::SingleCall(call, call_fault) => write!(f, "{call_fault:?} at {call:?}"),
             Self::NoLinks(links) => write!(f, "without {links:?} links"),
-            Self::Damage(path, _, what) => write!(f, "{} {what}", path.display()),
+            Self::Damage(path, _, description) => write!(f, "{} {description}", path.display()),
         }
     }
 }
@@ -38,13 +38,16 @@ pub(super) fn all(rig: &Rig) -> Vec<Case> {
     let mut cases = Vec::new();
     let mut add = |kind, fault| cases.push(Case { kind, fault });
     faulty_calls(rig, &mut add);
-    for call in &rig.calls_of_writer {
-        let changes = matches!(
+    for call in &rig.writer_calls {
+        let is_mutating = matches!(
             call.call,
             Call::Write | Call::Create | Call::Remove | Call::Rename | Call::Sync
         );
-        if changes && !is_text_log(&call.path) {
-            add("power cut at a call", Fault::Once(call.clone(), CallFault::PowerCut));
+        if is_mutating && !is_text_log(&call.path) {
+            add(
+                "power cut at a call",
+                Fault::SingleCall(call.clone(), CallFault::PowerCut),
+            );
         }
     }
     for links in [Links::Symbolic, Links::Any] {
@@ -58,20 +61,20 @@ pub(super) fn all(rig: &Rig) -> Vec<Case> {
 }
 
 fn faulty_calls(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
-    for (number, call) in (1_u64..).zip(&rig.calls_of_reader) {
-        let once = |wrong| Fault::Once(call.clone(), wrong);
+    for (number, call) in (1_u64..).zip(&rig.reader_calls) {
+        let fault_on_call = |call_fault| Fault::SingleCall(call.clone(), call_fault);
         match call.call {
             Call::Read => {
                 let any_bit = CallFault::Bit(number.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 8);
-                for wrong in [any_bit, CallFault::Zeros, CallFault::End, CallFault::Error] {
-                    add("a read wrong once", once(wrong));
+                for call_fault in [any_bit, CallFault::Zeros, CallFault::End, CallFault::Error] {
+                    add("a read wrong once", fault_on_call(call_fault));
                 }
             }
             Call::List => {
                 let names = rig.files.keys().filter(|path| path.starts_with("shelf/db")).count();
-                let short = (0..names).map(Listing::Without);
-                for listing in short.chain([Listing::Empty, Listing::Garbled]) {
-                    add("a listing wrong once", once(CallFault::Listing(listing)));
+                let incomplete_listings = (0..names).map(Listing::Without);
+                for listing in incomplete_listings.chain([Listing::Empty, Listing::Garbled]) {
+                    add("a listing wrong once", fault_on_call(CallFault::Listing(listing)));
                 }
             }
             _ => {}
@@ -81,41 +84,51 @@ fn faulty_calls(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
 
 /// Flips each bit of each record header, once on disk and once in the last read of that header.
 fn flipped_headers(rig: &Rig, path: &Path, bytes: &[u8], add: &mut impl FnMut(&'static str, Fault)) {
-    let headers = headers(path, bytes);
-    for at in headers.iter().flat_map(|start| *start..start + HEADER) {
+    let headers = header_offsets(path, bytes);
+    for position in headers.iter().flat_map(|start| *start..start + RECORD_HEADER_BYTES) {
         let offset = |call: &TracedCall| {
-            Some(at as u64 - call.range.as_ref().filter(|range| range.contains(&(at as u64)))?.start)
+            Some(
+                position as u64
+                    - call
+                        .range
+                        .as_ref()
+                        .filter(|range| range.contains(&(position as u64)))?
+                        .start,
+            )
         };
         let reads = rig
-            .calls_of_reader
+            .reader_calls
             .iter()
             .filter(|call| call.call == Call::Read && call.path == path);
         let last_read = reads.filter_map(|call| Some((call, offset(call)?))).next_back();
         for bit in 0..8_u8 {
             let mut flipped = bytes.to_vec();
-            flipped[at] ^= 1 << bit;
-            let what = format!("with bit {bit} of byte {at} flipped");
+            flipped[position] ^= 1 << bit;
+            let description = format!("with bit {bit} of byte {position} flipped");
             add(
                 "a header bit on the disk",
-                Fault::Damage(path.to_owned(), Some(flipped), what),
+                Fault::Damage(path.to_owned(), Some(flipped), description),
             );
             if let Some((call, offset)) = last_read {
-                let wrong = CallFault::Bit(8 * offset + u64::from(bit));
-                add("a header bit in one read", Fault::Once(call.clone(), wrong));
+                let call_fault = CallFault::Bit(8 * offset + u64::from(bit));
+                add("a header bit in one read", Fault::SingleCall(call.clone(), call_fault));
             }
         }
     }
 }
 
 fn damaged_file(rig: &Rig, path: &Path, bytes: &[u8], add: &mut impl FnMut(&'static str, Fault)) {
-    let mut damage = |kind, content: Option<&[u8]>, what: String| {
-        add(kind, Fault::Damage(path.to_owned(), content.map(<[u8]>::to_vec), what));
+    let mut damage = |kind, content: Option<&[u8]>, description: String| {
+        add(
+            kind,
+            Fault::Damage(path.to_owned(), content.map(<[u8]>::to_vec), description),
+        );
     };
     damage("a file missing", None, "missing".to_owned());
     if !bytes.is_empty() {
         damage("a file empty", Some(&[]), "empty".to_owned());
     }
-    let cuts = headers(path, bytes).into_iter();
+    let cuts = header_offsets(path, bytes).into_iter();
     let cuts: BTreeSet<_> = cuts.chain([bytes.len() / 2, bytes.len().saturating_sub(1)]).collect();
     for cut in cuts.range(1..) {
         damage("a file cut short", Some(&bytes[..*cut]), format!("cut at {cut}"));
@@ -123,11 +136,15 @@ fn damaged_file(rig: &Rig, path: &Path, bytes: &[u8], add: &mut impl FnMut(&'sta
     // Each opening gives its manifest and its logs new names.
     let kind = FileKind::of(path);
     let is_version = |other: &Path| other == path || is_log(path) && FileKind::of(other) == kind;
-    let older = rig.older.iter().flatten().filter(|(other, _)| is_version(other));
+    let older = rig
+        .earlier_files
+        .iter()
+        .flatten()
+        .filter(|(other, _)| is_version(other));
     let older: BTreeSet<_> = older.map(|(_, older)| older).filter(|older| *older != bytes).collect();
     for older in older {
-        let what = format!("replaced by an older one of {} bytes", older.len());
-        damage("a file in an older version", Some(older), what);
+        let description = format!("replaced by an older one of {} bytes", older.len());
+        damage("a file in an older version", Some(older), description);
     }
 }
 
@@ -141,16 +158,16 @@ fn is_text_log(path: &Path) -> bool {
 }
 
 /// Where the record headers of a manifest or write-ahead log begin.
-fn headers(path: &Path, bytes: &[u8]) -> Vec<usize> {
-    let (mut starts, mut at) = (Vec::new(), 0);
-    while let Some(&[.., low, high, kind]) = bytes.get(at..at + HEADER)
+fn header_offsets(path: &Path, bytes: &[u8]) -> Vec<usize> {
+    let (mut starts, mut offset) = (Vec::new(), 0);
+    while let Some(&[.., low, high, kind]) = bytes.get(offset..offset + RECORD_HEADER_BYTES)
         && kind != 0
         && is_log(path)
     {
-        starts.push(at);
-        at += HEADER + usize::from(u16::from_le_bytes([low, high]));
-        if BLOCK - at % BLOCK < HEADER {
-            at = at.next_multiple_of(BLOCK);
+        starts.push(offset);
+        offset += RECORD_HEADER_BYTES + usize::from(u16::from_le_bytes([low, high]));
+        if LOG_BLOCK_BYTES - offset % LOG_BLOCK_BYTES < RECORD_HEADER_BYTES {
+            offset = offset.next_multiple_of(LOG_BLOCK_BYTES);
         }
     }
     starts

@@ -9,16 +9,19 @@ pub(super) type Files = BTreeMap<PathBuf, Vec<u8>>;
 
 /// Reads all files below `root`, except RocksDB's lock and text logs.
 pub(super) fn read(root: &Path) -> Files {
-    let (mut files, mut left) = (Files::new(), vec![root.to_owned()]);
-    while let Some(dir) = left.pop() {
+    let (mut files, mut pending_dirs) = (Files::new(), vec![root.to_owned()]);
+    while let Some(dir) = pending_dirs.pop() {
         for entry in fs::read_dir(dir).expect("the directory can be listed") {
             let entry = entry.expect("the directory can be listed");
             let (path, kind) = (entry.path(), entry.file_type().expect("the entry has a file type"));
             if kind.is_dir() {
-                left.push(path);
+                pending_dirs.push(path);
             } else if kind.is_file() && !entry.file_name().to_string_lossy().starts_with("LO") {
                 let bytes = fs::read(&path).expect("the file can be read");
-                files.insert(path.strip_prefix(root).expect("the file is below the root").to_owned(), bytes);
+                files.insert(
+                    path.strip_prefix(root).expect("the file is below the root").to_owned(),
+                    bytes,
+                );
             }
         }
     }

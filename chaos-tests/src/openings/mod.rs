@@ -43,17 +43,17 @@ pub struct Report {
 
 #[derive(Debug, Default)]
 struct Tally {
-    equal: usize,
+    rows_equal: usize,
     refused: usize,
     /// The targeted call did not occur in that run, because compaction timing varies.
-    missed: usize,
+    not_triggered: usize,
 }
 
 impl Report {
     /// Returns the number of cases whose fault was triggered and whose outcome was correct.
     #[must_use]
     pub fn passed(&self) -> usize {
-        self.kinds.values().map(|tally| tally.equal + tally.refused).sum()
+        self.kinds.values().map(|tally| tally.rows_equal + tally.refused).sum()
     }
 }
 
@@ -64,7 +64,15 @@ impl fmt::Display for Report {
             "{:<32}{:>12}{:>10}{:>12}",
             "fault", "rows equal", "refused", "not struck"
         )?;
-        for (kind, Tally { equal, refused, missed }) in &self.kinds {
+        for (
+            kind,
+            Tally {
+                rows_equal: equal,
+                refused,
+                not_triggered: missed,
+            },
+        ) in &self.kinds
+        {
             writeln!(f, "{kind:<32}{equal:>12}{refused:>10}{missed:>12}")?;
         }
         self.failures
@@ -83,21 +91,21 @@ pub fn run(program: &Path, sample: Sample) -> Report {
     let mut report = Report::default();
     for stop in [Stop::InOrder, Stop::PowerCut] {
         let rig = Rig::new(program, stop);
-        let mut all = cases::all(&rig);
-        all.shuffle(&mut StdRng::seed_from_u64(sample.seed));
-        let mut begun = BTreeMap::<_, usize>::new();
-        for case in all {
-            let count = begun.entry(case.kind).or_default();
+        let mut all_cases = cases::all(&rig);
+        all_cases.shuffle(&mut StdRng::seed_from_u64(sample.seed));
+        let mut started_per_kind = BTreeMap::<_, usize>::new();
+        for case in all_cases {
+            let count = started_per_kind.entry(case.kind).or_default();
             *count += 1;
             if *count > sample.per_kind {
                 continue;
             }
             let tally = report.kinds.entry(case.kind).or_default();
             match rig.run(&case.fault) {
-                Ok(Outcome::RowsEqual) => tally.equal += 1,
+                Ok(Outcome::RowsEqual) => tally.rows_equal += 1,
                 Ok(Outcome::Refused) => tally.refused += 1,
-                Ok(Outcome::NotStruck) => tally.missed += 1,
-                Err(what) => report.failures.push(format!("{stop:?}, {}: {what}", case.fault)),
+                Ok(Outcome::NotTriggered) => tally.not_triggered += 1,
+                Err(violation) => report.failures.push(format!("{stop:?}, {}: {violation}", case.fault)),
             }
         }
     }

@@ -16,7 +16,7 @@ use super::cases::Fault;
 use super::files::{self, Files};
 use super::user::{DOUBTFUL, REFUSED, Task};
 use crate::fault_fs::{self, CallFault, FileKind, Loss, Mount, TracedCall};
-use crate::process::limits::PATIENCE;
+use crate::process::limits::WAIT_TIMEOUT;
 
 /// Openings that have written to the shelf before its last one.
 const EARLIER_OPENINGS: usize = 2;
@@ -32,7 +32,7 @@ pub(super) enum Stop {
 pub(super) enum Outcome {
     RowsEqual,
     Refused,
-    NotStruck,
+    NotTriggered,
 }
 
 type Rows = Vec<(&'static str, Vec<u8>, Vec<u8>)>;
@@ -41,11 +41,11 @@ pub(super) struct Rig {
     /// The shelf and the state directory of its node.
     pub(super) files: Files,
     /// The same files after each earlier opening.
-    pub(super) older: Vec<Files>,
+    pub(super) earlier_files: Vec<Files>,
     /// The calls of a process that opens, reads and closes the shelf.
-    pub(super) calls_of_reader: Vec<TracedCall>,
+    pub(super) reader_calls: Vec<TracedCall>,
     /// The calls of a process that also writes.
-    pub(super) calls_of_writer: Vec<TracedCall>,
+    pub(super) writer_calls: Vec<TracedCall>,
     /// The replica contents that the shelf's writer reported.
     acknowledged: String,
     /// All rows of the shelf's database.
@@ -59,81 +59,81 @@ pub(super) struct Rig {
 impl Rig {
     pub(super) fn new(program: &Path, stop: Stop) -> Self {
         let dir = tempfile::tempdir().expect("a directory can be made");
-        let at = dir.path().join("mounted");
-        fs::create_dir(&at).expect("a directory can be made");
+        let mount_point = dir.path().join("mounted");
+        fs::create_dir(&mount_point).expect("a directory can be made");
         let mut rig = Self {
             files: Files::new(),
-            older: Vec::new(),
-            calls_of_reader: Vec::new(),
-            calls_of_writer: Vec::new(),
+            earlier_files: Vec::new(),
+            reader_calls: Vec::new(),
+            writer_calls: Vec::new(),
             acknowledged: String::new(),
             rows: Rows::new(),
             program: program.to_owned(),
             pool: SharedPool::new(1, 8 << 20).expect("threads can be started"),
-            mount: Mount::new(&dir.path().join("behind"), &at, 0).expect("the file system can be mounted"),
+            mount: Mount::new(&dir.path().join("behind"), &mount_point, 0).expect("the file system can be mounted"),
             _dir: dir,
         };
         rig.write_shelf(stop);
-        rig.calls_of_writer = rig.trace(Task::Extend);
-        rig.calls_of_reader = rig.trace(Task::Read);
+        rig.writer_calls = rig.trace(Task::Extend);
+        rig.reader_calls = rig.trace(Task::Read);
         rig.rows = rig.stored_rows().expect("the shelf opens without a fault");
         rig
     }
 
     fn write_shelf(&mut self, stop: Stop) {
-        files::write(self.mount.files(), &Files::new());
+        files::write(self.mount.backing_dir(), &Files::new());
         for _ in 0..EARLIER_OPENINGS {
-            self.on_mount(Task::Write);
-            self.older.push(files::read(self.mount.files()));
+            self.run_on_mount(Task::Write);
+            self.earlier_files.push(files::read(self.mount.backing_dir()));
         }
-        self.acknowledged = self.on_mount(match stop {
+        self.acknowledged = self.run_on_mount(match stop {
             Stop::InOrder => Task::Install,
             Stop::PowerCut => Task::InstallAndDie,
         });
         // With this seed, part of the last write survives.
         let lost = self.mount.lose_unsynced(Loss::Some { seed: 1 });
         lost.expect("files can be changed");
-        self.files = files::read(self.mount.files());
+        self.files = files::read(self.mount.backing_dir());
     }
 
     /// The calls of a task without a fault.
     fn trace(&self, task: Task) -> Vec<TracedCall> {
         self.reset(&self.files);
         self.mount.trace(None);
-        assert_eq!(self.on_mount(task), self.acknowledged, "without a fault");
+        assert_eq!(self.run_on_mount(task), self.acknowledged, "without a fault");
         self.mount.end_trace().0
     }
 
     /// Runs a case. The error describes the violation.
     pub(super) fn run(&self, fault: &Fault) -> Result<Outcome, String> {
         match fault {
-            Fault::Once(call, wrong) => self.run_once(call, *wrong),
+            Fault::SingleCall(call, call_fault) => self.run_single_call_fault(call, *call_fault),
             Fault::NoLinks(links) => {
                 self.reset(&self.files);
                 let fault = self.mount.inject(fault_fs::Fault::NoLinks(*links));
-                let said = self.on_mount(Task::Read);
+                let output = self.run_on_mount(Task::Read);
                 self.mount.end(fault);
-                self.expect_all_rows(&said)
+                self.expect_all_rows(&output)
             }
             Fault::Damage(path, content, _) => self.run_damaged(path, content.clone()),
         }
     }
 
-    fn run_once(&self, call: &TracedCall, wrong: CallFault) -> Result<Outcome, String> {
-        let is_cut = wrong == CallFault::PowerCut;
+    fn run_single_call_fault(&self, call: &TracedCall, call_fault: CallFault) -> Result<Outcome, String> {
+        let is_power_cut = call_fault == CallFault::PowerCut;
         self.reset(&self.files);
-        self.mount.trace(Some((call.clone(), wrong)));
-        let said = self.on_mount(if is_cut { Task::Extend } else { Task::Read });
-        let (calls, has_struck) = self.mount.end_trace();
-        let outcome = if is_cut {
+        self.mount.trace(Some((call.clone(), call_fault)));
+        let output = self.run_on_mount(if is_power_cut { Task::Extend } else { Task::Read });
+        let (calls, is_triggered) = self.mount.end_trace();
+        let outcome = if is_power_cut {
             let seed = calls.len() as u64;
             let lost = self.mount.lose_unsynced(Loss::Some { seed });
             lost.expect("files can be changed");
-            self.expect_acknowledged(&self.on_backing_dir(Task::ReadOnce))?
+            self.expect_acknowledged(&self.run_on_backing_dir(Task::ReadOnce))?
         } else {
-            self.expect_all_rows(&said)?
+            self.expect_all_rows(&output)?
         };
-        Ok(if has_struck { outcome } else { Outcome::NotStruck })
+        Ok(if is_triggered { outcome } else { Outcome::NotTriggered })
     }
 
     fn run_damaged(&self, damaged: &Path, content: Option<Vec<u8>>) -> Result<Outcome, String> {
@@ -141,22 +141,24 @@ impl Rig {
         before.remove(damaged);
         before.extend(content.map(|content| (damaged.to_owned(), content)));
         self.reset(&before);
-        let said = self.on_backing_dir(Task::ReadOnce);
-        let after = files::read(self.mount.files());
-        let lost = if said.starts_with(REFUSED) {
+        let output = self.run_on_backing_dir(Task::ReadOnce);
+        let after = files::read(self.mount.backing_dir());
+        let lost = if output.starts_with(REFUSED) {
             before.iter().find(|(path, content)| after.get(*path) != Some(content))
-        } else if said.starts_with(DOUBTFUL) && FileKind::of(damaged) == FileKind::Wal {
+        } else if output.starts_with(DOUBTFUL) && FileKind::of(damaged) == FileKind::Wal {
             // The shelf opened: its old files are set aside, and a compaction may have merged tables.
-            let counts = |path: &Path| path.starts_with("shelf/db") && FileKind::of(path) != FileKind::Sst;
+            let must_survive = |path: &Path| path.starts_with("shelf/db") && FileKind::of(path) != FileKind::Sst;
             let is_kept = |content| after.values().any(|kept| kept == content);
-            before.iter().find(|(path, content)| counts(path) && !is_kept(*content))
-        } else if said.starts_with(DOUBTFUL) && damaged.starts_with("state/marks") {
+            before
+                .iter()
+                .find(|(path, content)| must_survive(path) && !is_kept(*content))
+        } else if output.starts_with(DOUBTFUL) && damaged.starts_with("state/marks") {
             return self.expect_stored_rows().map(|()| Outcome::Refused);
         } else {
-            return self.expect_all_rows(&said);
+            return self.expect_all_rows(&output);
         };
         match lost {
-            Some((lost, _)) => Err(format!("{} is lost; {said}", lost.display())),
+            Some((lost, _)) => Err(format!("{} is lost; {output}", lost.display())),
             None => Ok(Outcome::Refused),
         }
     }
@@ -182,7 +184,7 @@ impl Rig {
     }
 
     fn stored_rows(&self) -> Result<Rows, String> {
-        let database = self.mount.files().join("shelf/db");
+        let database = self.mount.backing_dir().join("shelf/db");
         let engine = RocksEngine::open(&ShelfLabel::new("stored", 1), &database, &self.pool);
         let (engine, mut rows) = (engine.map_err(|error| error.to_string())?, Rows::new());
         for column in Column::ALL {
@@ -196,17 +198,17 @@ impl Rig {
     }
 
     fn reset(&self, files: &Files) {
-        self.mount.forget();
-        files::write(self.mount.files(), files);
+        self.mount.forget_files();
+        files::write(self.mount.backing_dir(), files);
     }
 
-    fn on_mount(&self, task: Task) -> String {
-        self.use_shelf(task, self.mount.at())
+    fn run_on_mount(&self, task: Task) -> String {
+        self.use_shelf(task, self.mount.mount_point())
     }
 
     /// Runs the task directly on the backing directory: much faster, and without call faults.
-    fn on_backing_dir(&self, task: Task) -> String {
-        self.use_shelf(task, self.mount.files())
+    fn run_on_backing_dir(&self, task: Task) -> String {
+        self.use_shelf(task, self.mount.backing_dir())
     }
 
     /// Runs the task in a child process and returns its output.
@@ -214,17 +216,20 @@ impl Rig {
         let mut command = Command::new(&self.program);
         let task = task.to_possible_value().expect("no task is hidden from clap");
         command.args(["use-shelf", task.get_name()]).arg(root);
-        let mut child = command.stdout(Stdio::piped()).spawn().expect("the child process starts");
+        let mut child = command
+            .stdout(Stdio::piped())
+            .spawn()
+            .expect("the child process starts");
         let mut output = child.stdout.take().expect("a pipe");
-        let (sender, said) = mpsc::channel();
+        let (sender, child_output) = mpsc::channel();
         thread::spawn(move || {
             let mut text = String::new();
             // The receiver is gone after the timeout.
             let _ = sender.send(output.read_to_string(&mut text).map(|_| text));
         });
-        let said = said.recv_timeout(PATIENCE);
+        let child_output = child_output.recv_timeout(WAIT_TIMEOUT);
         child.kill().expect("the child process can be killed");
         child.wait().expect("the child process exits");
-        said.map_or_else(|_| "it hangs".to_owned(), |text| text.expect("text").trim().to_owned())
+        child_output.map_or_else(|_| "it hangs".to_owned(), |text| text.expect("text").trim().to_owned())
     }
 }

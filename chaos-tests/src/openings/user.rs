@@ -16,22 +16,22 @@ use shelf::{
     ShelfConfig, ShelfError, ShelfIdentity, StateTxn, piece,
 };
 
-use crate::process::limits::{LOOK_EVERY, PATIENCE};
+use crate::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 
 pub(super) const REFUSED: &str = "refused";
 pub(super) const DOUBTFUL: &str = "doubtful";
 
 /// The replica that gets entries, state and votes in each opening.
-const WRITTEN: ReplicaId = ReplicaId(1);
+const WRITTEN_REPLICA: ReplicaId = ReplicaId(1);
 /// The replica that gets a snapshot.
-const INSTALLED: ReplicaId = ReplicaId(2);
+const SNAPSHOT_REPLICA: ReplicaId = ReplicaId(2);
 /// The replica that the last synced write creates.
-const LAST: ReplicaId = ReplicaId(3);
+const LAST_CREATED_REPLICA: ReplicaId = ReplicaId(3);
 /// The replica that gets data that may be lost. It is excluded from the digest.
-const EXTRA: ReplicaId = ReplicaId(4);
+const EXTRA_REPLICA: ReplicaId = ReplicaId(4);
 const SNAPSHOT_BLOBS: u64 = 3;
 /// The number of examinations and openings within which the shelf must recover from a single bad read.
-const TRIALS_MAX: usize = 5;
+const RECOVERY_EVENTS_MAX: usize = 5;
 
 type Outcome<T> = Result<T, Box<dyn Error>>;
 
@@ -54,13 +54,13 @@ pub enum Task {
 
 /// Does the task with the shelf and the state directory below `root`, and prints its line.
 pub fn run(task: Task, root: &Path) {
-    match work(task, root) {
+    match open_and_run(task, root) {
         Ok(digest) => println!("rows {digest:016x}"),
         Err(error) => println!("{error}"),
     }
 }
 
-fn work(task: Task, root: &Path) -> Outcome<u64> {
+fn open_and_run(task: Task, root: &Path) -> Outcome<u64> {
     let (cluster, node, shelf) = (ClusterId([1; 16]), NodeId([2; 16]), ShelfId([3; 16]));
     let config = ShelfConfig {
         name: "tested".to_owned(),
@@ -81,12 +81,12 @@ fn work(task: Task, root: &Path) -> Outcome<u64> {
             &pool,
         )?;
     }
-    let mut trials = Vec::new();
+    let mut recovery_events = Vec::new();
     loop {
-        let trial = match shelf::open(&config, &pool) {
+        let event = match shelf::open(&config, &pool) {
             Ok(OpenOutcome::Trusted(shelf, _)) => {
-                let outcome = work_on(&shelf, task, &config);
-                assert!(shelf.close(PATIENCE));
+                let outcome = run_task(&shelf, task, &config);
+                assert!(shelf.close(WAIT_TIMEOUT));
                 match (outcome, shelf.failure()) {
                     (Err(_), Some(failure)) if task == Task::Read => RecoveryEvent::Failed(failure),
                     (outcome, _) => return outcome,
@@ -94,41 +94,43 @@ fn work(task: Task, root: &Path) -> Outcome<u64> {
             }
             Ok(OpenOutcome::Doubtful(doubtful)) => {
                 let verdict = doubtful.verdict();
-                assert!(doubtful.close(PATIENCE));
+                assert!(doubtful.close(WAIT_TIMEOUT));
                 return Err(format!("{DOUBTFUL}: {verdict}").into());
             }
             Err(error) if task == Task::Read => RecoveryEvent::OpenFailed(error),
             Err(error) => return Err(format!("{REFUSED}: {error}").into()),
         };
-        trials.extend([trial, RecoveryEvent::Examined(shelf::examine(&config))]);
-        if shelf::judge(&[], &trials).next != NextAction::Open || trials.len() > TRIALS_MAX {
-            return Err(format!("{REFUSED}: {trials:?}").into());
+        recovery_events.extend([event, RecoveryEvent::Examined(shelf::examine(&config))]);
+        if shelf::judge(&[], &recovery_events).next_action != NextAction::Open
+            || recovery_events.len() > RECOVERY_EVENTS_MAX
+        {
+            return Err(format!("{REFUSED}: {recovery_events:?}").into());
         }
     }
 }
 
-fn work_on(shelf: &Shelf, task: Task, config: &ShelfConfig) -> Outcome<u64> {
+fn run_task(shelf: &Shelf, task: Task, config: &ShelfConfig) -> Outcome<u64> {
     match task {
         Task::Read | Task::ReadOnce => return digest(shelf),
         Task::Extend => {
-            let store = shelf.create_replica(EXTRA, GroupId(1))?;
+            let store = shelf.create_replica(EXTRA_REPLICA, GroupId(1))?;
             write(&store, 100)?;
             install(&store)?;
             write(&store, 20_000)?;
             return digest(shelf);
         }
-        Task::Write => write(&replica(shelf, WRITTEN)?, 100)?,
+        Task::Write => write(&replica(shelf, WRITTEN_REPLICA)?, 100)?,
         Task::Install | Task::InstallAndDie => {
-            write(&replica(shelf, WRITTEN)?, 40_000)?;
-            install(&replica(shelf, INSTALLED)?)?;
-            write(&replica(shelf, WRITTEN)?, 100)?;
-            replica(shelf, LAST)?;
+            write(&replica(shelf, WRITTEN_REPLICA)?, 40_000)?;
+            install(&replica(shelf, SNAPSHOT_REPLICA)?)?;
+            write(&replica(shelf, WRITTEN_REPLICA)?, 100)?;
+            replica(shelf, LAST_CREATED_REPLICA)?;
         }
     }
-    wait_for_mark(shelf, config);
+    wait_for_high_water_mark(shelf, config);
     let digest = digest(shelf)?;
     if task == Task::InstallAndDie {
-        let store = shelf.replica(WRITTEN)?;
+        let store = shelf.replica(WRITTEN_REPLICA)?;
         put_state(&store, LogIndex(0), b"torn", vec![7; 20_000])?;
         println!("rows {digest:016x}");
         nix::sys::signal::raise(nix::sys::signal::SIGKILL)?;
@@ -161,8 +163,8 @@ fn install(store: &ReplicaStore) -> Outcome<()> {
     let staging = store.stage(b"snapshot")?;
     staging.put_state([(b"row", Bytes::from_static(b"installed"))])?;
     staging.put_blobs((0..SNAPSHOT_BLOBS).map(|index| (LogIndex(index), blob(LogIndex(index)))))?;
-    let gathered = staging.complete()?;
-    durably(|done| gathered.install(LogIndex(SNAPSHOT_BLOBS), done))
+    let staged_snapshot = staging.complete()?;
+    durably(|done| staged_snapshot.install(LogIndex(SNAPSHOT_BLOBS), done))
 }
 
 fn blob(index: LogIndex) -> Bytes {
@@ -180,12 +182,14 @@ fn durably(begin: impl FnOnce(Completion)) -> Outcome<()> {
 
 /// Waits until the high-water mark is stored. A single node can detect a lost log tail only from that mark, which is written once
 /// a second.
-fn wait_for_mark(shelf: &Shelf, config: &ShelfConfig) {
-    let wanted = shelf.high_water().to_le_bytes();
-    let has_it = |file: fs::DirEntry| {
+fn wait_for_high_water_mark(shelf: &Shelf, config: &ShelfConfig) {
+    let expected_mark = shelf.high_water().to_le_bytes();
+    let has_mark = |file: fs::DirEntry| {
         // The batch number in each of the two slots, see docs/developer/formats.md.
         let bytes = fs::read(file.path()).unwrap_or_default();
-        [25, 4096 + 25].iter().any(|at| bytes.get(*at..at + 8) == Some(&wanted))
+        [25, 4096 + 25]
+            .iter()
+            .any(|at| bytes.get(*at..at + 8) == Some(&expected_mark))
     };
     let marks = || {
         fs::read_dir(config.state_dir.join("marks"))
@@ -193,8 +197,8 @@ fn wait_for_mark(shelf: &Shelf, config: &ShelfConfig) {
             .flatten()
             .flatten()
     };
-    while !marks().any(has_it) {
-        thread::sleep(LOOK_EVERY);
+    while !marks().any(has_mark) {
+        thread::sleep(POLL_INTERVAL);
     }
     for mark in marks() {
         fs::File::open(mark.path())
@@ -205,7 +209,11 @@ fn wait_for_mark(shelf: &Shelf, config: &ShelfConfig) {
 
 fn digest(shelf: &Shelf) -> Outcome<u64> {
     let mut hasher = DefaultHasher::new();
-    for replica in shelf.replicas()?.into_iter().filter(|replica| replica.id != EXTRA) {
+    for replica in shelf
+        .replicas()?
+        .into_iter()
+        .filter(|replica| replica.id != EXTRA_REPLICA)
+    {
         let store = shelf.replica(replica.id)?;
         (format!("{replica:?}"), store.vote()).hash(&mut hasher);
         for entry in store.read_log(LogIndex(0)..LogIndex(u64::MAX), usize::MAX, true)? {

@@ -18,7 +18,7 @@ use nix::unistd::Pid;
 use tempfile::TempDir;
 
 use super::demo::Demo;
-use super::limits::{GREET_WITHIN, LOG_LINES, LOOK_EVERY, PATIENCE, START_WITHIN};
+use super::limits::{GREETING_TIMEOUT, LOG_LINES, POLL_INTERVAL, START_TIMEOUT, WAIT_TIMEOUT};
 use super::ports::Ports;
 use super::programs::Programs;
 use crate::fault_fs::{Calls, Fault, FaultId, Loss, LostData, Mount};
@@ -72,7 +72,7 @@ impl Cluster {
     /// When the cluster does not become ready.
     #[must_use]
     pub fn start(shape: Shape) -> Self {
-        Self::start_with(shape, Programs::get())
+        Self::start_with(shape, Programs::under_test())
     }
 
     /// Like [`Self::start`], with the programs of another release.
@@ -132,7 +132,7 @@ impl Cluster {
             dir: root.path().join(DIR),
             root: Some(root),
             ports: Ports::reserve(shape.nodes + spare_nodes),
-            programs: Programs::get().clone(),
+            programs: Programs::under_test().clone(),
             demo: None,
             children: Vec::new(),
             mounts: BTreeMap::new(),
@@ -167,19 +167,19 @@ impl Cluster {
     #[must_use]
     pub fn start_on_mounts(shape: Shape, seed: u64) -> Self {
         let mut cluster = Self::start(shape);
-        let ended = cluster.stop();
-        assert!(ended.iter().all(ExitStatus::success), "{ended:?}");
+        let exit_statuses = cluster.stop();
+        assert!(exit_statuses.iter().all(ExitStatus::success), "{exit_statuses:?}");
         // A short probation lets leaders return within the time of a test.
         cluster.set_limit("shelf_probation_s = 2");
         for node in cluster.nodes() {
             for shelf in 1..=shape.shelves {
-                let at = cluster.node_dir(node).join(format!("shelf{shelf}"));
-                let behind = cluster.dir.join(format!("behind-n{node}-shelf{shelf}"));
-                fs::create_dir(&behind).expect("a directory can be made");
-                fs::rename(&at, behind.join("files")).expect("both paths are on the same disk");
-                fs::create_dir(&at).expect("a directory can be made");
+                let mount_point = cluster.node_dir(node).join(format!("shelf{shelf}"));
+                let storage_dir = cluster.dir.join(format!("behind-n{node}-shelf{shelf}"));
+                fs::create_dir(&storage_dir).expect("a directory can be made");
+                fs::rename(&mount_point, storage_dir.join("files")).expect("both paths are on the same disk");
+                fs::create_dir(&mount_point).expect("a directory can be made");
                 let seed = seed ^ (u64::from(node) << 32) ^ (u64::from(shelf) << 48);
-                let mount = Mount::new(&behind, &at, seed).expect("the file system can be mounted");
+                let mount = Mount::new(&storage_dir, &mount_point, seed).expect("the file system can be mounted");
                 cluster.mounts.insert((node, shelf), mount);
             }
         }
@@ -222,15 +222,13 @@ impl Cluster {
     pub fn cut_power(&mut self, nodes: &[u16], loss: Loss) -> LostData {
         assert!(self.mounts(nodes).next().is_some(), "there are no mounts");
         let calls = Calls::All;
-        let stand_still = |mount: &Mount| mount.inject(Fault::Hang { calls, lasting: None });
-        let still: Vec<FaultId> = self.mounts(nodes).map(stand_still).collect();
+        let hang_all_calls = |mount: &Mount| mount.inject(Fault::Hang { calls, duration: None });
+        let hang: Vec<FaultId> = self.mounts(nodes).map(hang_all_calls).collect();
         self.kill_all(nodes);
         let mut lost = LostData::default();
-        for (mount, still) in self.mounts(nodes).zip(still) {
-            lost += mount
-                .lose_unsynced(loss)
-                .expect("the backing directory can be written");
-            mount.end(still);
+        for (mount, hang) in self.mounts(nodes).zip(hang) {
+            lost += mount.lose_unsynced(loss).expect("the backing directory can be written");
+            mount.end(hang);
         }
         lost
     }
@@ -264,7 +262,7 @@ impl Cluster {
             .args(["--base-port", &self.ports.base.to_string()])
             .args(arguments);
         self.demo = Some(Demo::start(demo));
-        self.demo.as_mut().expect("just set").line("ready", START_WITHIN)
+        self.demo.as_mut().expect("just set").line("ready", START_TIMEOUT)
     }
 
     /// Kills all nodes and moves their directory to the returned path. The cluster is then a new demo with at most as many nodes,
@@ -276,8 +274,8 @@ impl Cluster {
         assert!(nodes <= self.shape.nodes, "there are no ports for more nodes");
         self.kill_all(&Vec::from_iter(self.nodes()));
         self.stop();
-        let former = self.dir.with_file_name("former");
-        fs::rename(&self.dir, &former).expect("both paths are on the same disk");
+        let old_dir = self.dir.with_file_name("former");
+        fs::rename(&self.dir, &old_dir).expect("both paths are on the same disk");
         fs::create_dir(&self.dir).expect("a directory can be made");
         (self.shape.nodes, self.shape.shelves) = (nodes, shelves);
         let text = cluster_config::demo::cluster_file(&cluster_config::demo::DemoShape {
@@ -287,7 +285,7 @@ impl Cluster {
             base_port: self.ports.base,
         });
         fs::write(self.file(), text.expect("a legal shape")).expect("the cluster file can be written");
-        former
+        old_dir
     }
 
     /// Returns the demo's next output line that begins with `start`.
@@ -295,7 +293,7 @@ impl Cluster {
     /// # Panics
     /// On a timeout.
     pub fn line(&mut self, start: &str) -> String {
-        self.demo.as_mut().expect("the demo runs").line(start, PATIENCE)
+        self.demo.as_mut().expect("the demo runs").line(start, WAIT_TIMEOUT)
     }
 
     /// Returns the demo's output line that contains `text`, among those before the last requested line.
@@ -304,7 +302,7 @@ impl Cluster {
     /// When there is no such line.
     #[must_use]
     pub fn output_line_containing(&self, text: &str) -> &str {
-        let mut seen = self.demo.as_ref().expect("the demo runs").seen.iter();
+        let mut seen = self.demo.as_ref().expect("the demo runs").skipped_lines.iter();
         seen.find(|line| line.contains(text))
             .unwrap_or_else(|| panic!("the demo has not said {text:?}"))
     }
@@ -316,8 +314,8 @@ impl Cluster {
     #[must_use]
     pub fn output_line_starting_with(&self, start: &str) -> &str {
         let demo = self.demo.as_ref().expect("the demo runs");
-        let line = demo.seen.iter().find(|line| line.starts_with(start));
-        line.unwrap_or_else(|| panic!("no line {start:?} of the demo in {:#?}", demo.seen))
+        let line = demo.skipped_lines.iter().find(|line| line.starts_with(start));
+        line.unwrap_or_else(|| panic!("no line {start:?} of the demo in {:#?}", demo.skipped_lines))
     }
 
     /// Returns a node's port for the service with this standard port (DESIGN section 6).
@@ -470,23 +468,23 @@ impl Cluster {
             .stderr(Stdio::piped())
             .spawn()
             .unwrap_or_else(|error| panic!("start n{node}: {error}"));
-        let mut told = child.stderr.take().expect("a pipe");
-        let (sender, said) = mpsc::channel();
+        let mut stderr = child.stderr.take().expect("a pipe");
+        let (sender, output) = mpsc::channel();
         thread::spawn(move || {
             let mut text = String::new();
-            let read = told.read_to_string(&mut text);
+            let read = stderr.read_to_string(&mut text);
             // The receiver is dropped when the test ends.
             let _ = sender.send(read.map(|_| text));
         });
-        let Ok(said) = said.recv_timeout(PATIENCE) else {
+        let Ok(output) = output.recv_timeout(WAIT_TIMEOUT) else {
             let _ = child.kill();
             let _ = child.wait();
             panic!("n{node} was expected to end, and runs");
         };
-        let said = said.expect("the output is UTF-8");
-        let ended = child.wait().expect("the node has exited");
-        assert_eq!(ended.code(), Some(1), "n{node} said: {said}");
-        said
+        let output = output.expect("the output is UTF-8");
+        let status = child.wait().expect("the node has exited");
+        assert_eq!(status.code(), Some(1), "n{node} said: {output}");
+        output
     }
 
     /// Waits until a node greets mail clients.
@@ -502,7 +500,7 @@ impl Cluster {
                     panic!("n{node} did not start: {status}");
                 }
             }
-            greets(port).then_some(())
+            sends_greeting(port).then_some(())
         });
     }
 
@@ -520,13 +518,13 @@ impl Cluster {
     /// As [`Self::stop`].
     pub fn stop_by(&mut self, signal: Signal) -> Vec<ExitStatus> {
         let demo = self.demo.take().expect("the demo runs");
-        let mut ended = vec![demo.stop(signal)];
-        ended.extend(
+        let mut exit_statuses = vec![demo.stop(signal)];
+        exit_statuses.extend(
             self.children
                 .drain(..)
                 .map(|(_, mut child)| child.wait().expect("the node exits")),
         );
-        ended
+        exit_statuses
     }
 
     /// Kills nodes that the demo could not stop, so that none outlives its test. A node is identified by the file in its command
@@ -589,10 +587,10 @@ impl Drop for Cluster {
 }
 
 /// Whether a server on this port sends a greeting.
-fn greets(port: u16) -> bool {
+fn sends_greeting(port: u16) -> bool {
     let greet = || {
         let mut stream = TcpStream::connect(("127.0.0.1", port))?;
-        stream.set_read_timeout(Some(GREET_WITHIN))?;
+        stream.set_read_timeout(Some(GREETING_TIMEOUT))?;
         stream.read_exact(&mut [0])
     };
     greet().is_ok()
@@ -602,13 +600,17 @@ fn greets(port: u16) -> bool {
 ///
 /// # Panics
 /// On a timeout.
-pub(super) fn wait_for<T>(what: &str, mut poll: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + PATIENCE;
+pub(super) fn wait_for<T>(condition: &str, mut poll: impl FnMut() -> Option<T>) -> T {
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     loop {
         if let Some(found) = poll() {
             return found;
         }
-        assert!(Instant::now() < deadline, "waited for {} s: {what}", PATIENCE.as_secs());
-        thread::sleep(LOOK_EVERY);
+        assert!(
+            Instant::now() < deadline,
+            "waited for {} s: {condition}",
+            WAIT_TIMEOUT.as_secs()
+        );
+        thread::sleep(POLL_INTERVAL);
     }
 }

@@ -9,14 +9,14 @@ use std::time::{Duration, Instant};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-use super::limits::{LOOK_EVERY, STOP_WITHIN};
+use super::limits::{POLL_INTERVAL, STOP_TIMEOUT};
 
 /// A running demo and its output.
 pub(super) struct Demo {
     process: Child,
     lines: Receiver<String>,
     /// Skipped lines, shown if an expected line does not appear.
-    pub(super) seen: Vec<String>,
+    pub(super) skipped_lines: Vec<String>,
 }
 
 impl Demo {
@@ -35,7 +35,7 @@ impl Demo {
         Self {
             process,
             lines,
-            seen: Vec::new(),
+            skipped_lines: Vec::new(),
         }
     }
 
@@ -43,11 +43,14 @@ impl Demo {
     pub(super) fn line(&mut self, start: &str, timeout: Duration) -> String {
         let deadline = Instant::now() + timeout;
         loop {
-            let left = deadline.saturating_duration_since(Instant::now());
-            match self.lines.recv_timeout(left) {
+            let remaining = deadline.saturating_duration_since(Instant::now());
+            match self.lines.recv_timeout(remaining) {
                 Ok(line) if line.starts_with(start) => return line,
-                Ok(line) => self.seen.push(line),
-                Err(error) => panic!("no line {start:?} of the demo: {error}, after {:#?}", self.seen),
+                Ok(line) => self.skipped_lines.push(line),
+                Err(error) => panic!(
+                    "no line {start:?} of the demo: {error}, after {:#?}",
+                    self.skipped_lines
+                ),
             }
         }
     }
@@ -57,12 +60,12 @@ impl Demo {
         let pid = Pid::from_raw(self.process.id().try_into().expect("a pid"));
         // The demo may have exited already.
         let _ = kill(pid, signal);
-        let deadline = Instant::now() + STOP_WITHIN;
+        let deadline = Instant::now() + STOP_TIMEOUT;
         while Instant::now() < deadline {
             if let Some(status) = self.process.try_wait().expect("the demo's status can be polled") {
                 return status;
             }
-            thread::sleep(LOOK_EVERY);
+            thread::sleep(POLL_INTERVAL);
         }
         let _ = self.process.kill();
         self.process.wait().expect("the killed demo exits")

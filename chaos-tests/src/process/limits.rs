@@ -3,21 +3,21 @@
 use std::time::Duration;
 
 /// Timeout for waiting for a cluster state. It allows for a machine that is busy with other tests.
-pub const PATIENCE: Duration = Duration::from_secs(120);
+pub const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long mail may stay queued after its groups were unreachable. Queued mail is retried at least every five minutes.
-pub const QUEUED_WITHIN: Duration = Duration::from_secs(420);
+pub const QUEUE_DRAIN_TIMEOUT: Duration = Duration::from_secs(420);
 /// Consecutive polls that must find the queue empty. The queried replica may not know of recently queued mail yet.
-pub const QUEUE_LOOKS: u32 = 20;
+pub const EMPTY_QUEUE_POLLS: u32 = 20;
 /// Timeout for starting a cluster, including its bootstrap. The demo's own timeout is shorter.
-pub const START_WITHIN: Duration = Duration::from_secs(240);
+pub const START_TIMEOUT: Duration = Duration::from_secs(240);
 /// Timeout for stopping a cluster. The demo's own timeout is shorter.
-pub const STOP_WITHIN: Duration = Duration::from_secs(60);
+pub const STOP_TIMEOUT: Duration = Duration::from_secs(60);
 /// Poll interval while waiting for a state.
-pub const LOOK_EVERY: Duration = Duration::from_millis(50);
+pub const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Timeout for a listener's greeting, after which the connection is retried.
-pub const GREET_WITHIN: Duration = Duration::from_secs(5);
+pub const GREETING_TIMEOUT: Duration = Duration::from_secs(5);
 /// Timeout for one reply: longer than any server timeout and any failover pause.
-pub const REPLY_WITHIN: Duration = Duration::from_secs(60);
+pub const REPLY_TIMEOUT: Duration = Duration::from_secs(60);
 /// Longest line that a client accepts, in bytes.
 pub const LINE_BYTES_MAX: u64 = 1 << 20;
 /// Longest literal that a client accepts, in bytes.
@@ -25,6 +25,6 @@ pub const LITERAL_BYTES_MAX: usize = 64 << 20;
 /// Lines of a node's log that are shown when a test fails.
 pub const LOG_LINES: usize = 30;
 
-const _: () = assert!(REPLY_WITHIN.as_secs() < PATIENCE.as_secs());
-const _: () = assert!(PATIENCE.as_secs() < START_WITHIN.as_secs());
-const _: () = assert!(LOOK_EVERY.as_millis() < GREET_WITHIN.as_millis());
+const _: () = assert!(REPLY_TIMEOUT.as_secs() < WAIT_TIMEOUT.as_secs());
+const _: () = assert!(WAIT_TIMEOUT.as_secs() < START_TIMEOUT.as_secs());
+const _: () = assert!(POLL_INTERVAL.as_millis() < GREETING_TIMEOUT.as_millis());

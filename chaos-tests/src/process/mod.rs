@@ -10,11 +10,11 @@ pub mod client;
 mod cluster;
 mod demo;
 pub mod limits;
-mod own_network;
 mod ports;
+mod private_network;
 mod programs;
 mod tool;
 
 pub use cluster::{Cluster, Shape};
-pub use own_network::PrivateNetwork;
+pub use private_network::PrivateNetwork;
 pub use programs::{Programs, directory};

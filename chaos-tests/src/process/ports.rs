@@ -7,18 +7,18 @@ use std::net::{TcpListener, UdpSocket};
 use std::thread;
 use std::time::Instant;
 
-use super::limits::{LOOK_EVERY, PATIENCE};
+use super::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 
 /// Ports of a node begin at a multiple of this.
-const STEP: u16 = 1_000;
+const PORTS_PER_NODE: u16 = 1_000;
 /// The lowest base port. Node ports lie above those of system services and below the ephemeral range.
-const FIRST: u16 = 3 * STEP;
-const LAST: u16 = 31 * STEP;
+const BASE_PORT_MIN: u16 = 3 * PORTS_PER_NODE;
+const BASE_PORT_MAX: u16 = 31 * PORTS_PER_NODE;
 /// The offset of the guard port, which no service uses.
-const GUARD: u16 = 899;
-const QUIC: u16 = 900;
+const GUARD_OFFSET: u16 = 899;
+const QUIC_OFFSET: u16 = 900;
 /// The TCP port offsets that a node may use.
-const TCP: [u16; 15] = [24, 25, 53, 80, 90, 91, 110, 143, 190, 389, 443, 465, 587, 993, 995];
+const TCP_OFFSETS: [u16; 15] = [24, 25, 53, 80, 90, 91, 110, 143, 190, 389, 443, 465, 587, 993, 995];
 
 /// A base port with the ports of `nodes` nodes, held until dropped.
 pub(super) struct Ports {
@@ -32,9 +32,9 @@ impl Ports {
     /// # Panics
     /// On a timeout.
     pub(super) fn reserve(nodes: u16) -> Self {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         loop {
-            let bases = (FIRST..=LAST - STEP * nodes).step_by(usize::from(STEP));
+            let bases = (BASE_PORT_MIN..=BASE_PORT_MAX - PORTS_PER_NODE * nodes).step_by(usize::from(PORTS_PER_NODE));
             if let Some(ports) = bases.into_iter().find_map(|base| Self::try_reserve(base, nodes)) {
                 return ports;
             }
@@ -42,17 +42,18 @@ impl Ports {
                 Instant::now() < deadline,
                 "no free block of 1,000 ports for each of {nodes} nodes"
             );
-            thread::sleep(LOOK_EVERY);
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
     fn try_reserve(base: u16, nodes: u16) -> Option<Self> {
         let guard = |node: u16| {
-            let at = |port: u16| ("127.0.0.1", base + STEP * node + port);
-            let guard = UdpSocket::bind(at(GUARD)).ok()?;
-            UdpSocket::bind(at(QUIC)).ok()?;
-            TCP.iter()
-                .try_for_each(|port| TcpListener::bind(at(*port)).map(drop))
+            let address = |port: u16| ("127.0.0.1", base + PORTS_PER_NODE * node + port);
+            let guard = UdpSocket::bind(address(GUARD_OFFSET)).ok()?;
+            UdpSocket::bind(address(QUIC_OFFSET)).ok()?;
+            TCP_OFFSETS
+                .iter()
+                .try_for_each(|port| TcpListener::bind(address(*port)).map(drop))
                 .ok()?;
             Some(guard)
         };
@@ -68,7 +69,7 @@ mod tests {
     #[test]
     fn two_clusters_get_different_ports() {
         let (one, other) = (Ports::reserve(3), Ports::reserve(3));
-        assert!(one.base.abs_diff(other.base) >= 3 * STEP);
-        assert!(Ports::try_reserve(one.base + STEP, 3).is_none());
+        assert!(one.base.abs_diff(other.base) >= 3 * PORTS_PER_NODE);
+        assert!(Ports::try_reserve(one.base + PORTS_PER_NODE, 3).is_none());
     }
 }

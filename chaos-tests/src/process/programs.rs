@@ -21,7 +21,7 @@ pub struct Programs {
 impl Programs {
     /// Returns the binaries of the release in `dir`.
     #[must_use]
-    pub fn of(dir: &Path) -> Self {
+    pub fn in_dir(dir: &Path) -> Self {
         Self {
             tool: dir.join("holdfast"),
             node: dir.join("holdfast-node"),
@@ -33,11 +33,11 @@ impl Programs {
     /// # Panics
     /// When the binaries cannot be built.
     #[must_use]
-    pub fn get() -> &'static Self {
+    pub fn under_test() -> &'static Self {
         static PROGRAMS: OnceLock<Programs> = OnceLock::new();
         PROGRAMS.get_or_init(|| {
-            let dir = own_dir();
-            let programs = Self::of(&dir);
+            let dir = profile_dir();
+            let programs = Self::in_dir(&dir);
             if !is_fresh(&programs.tool) || !is_fresh(&programs.node) {
                 build(&dir);
             }
@@ -52,14 +52,14 @@ impl Programs {
 /// When the binaries are missing and cannot be built.
 #[must_use]
 pub fn directory() -> PathBuf {
-    let dir = Programs::get().tool.parent();
+    let dir = Programs::under_test().tool.parent();
     dir.expect("the binaries are in a directory").to_owned()
 }
 
 /// Returns cargo's output directory for the profile that this executable was built with.
-fn own_dir() -> PathBuf {
-    let own = std::env::current_exe().expect("this program has a path");
-    let dir = own.parent().expect("the executable is in a directory");
+fn profile_dir() -> PathBuf {
+    let current_exe = std::env::current_exe().expect("this program has a path");
+    let dir = current_exe.parent().expect("the executable is in a directory");
     match dir.ends_with("deps") {
         true => dir.parent().expect("deps is below the profile's directory").to_owned(),
         false => dir.to_owned(),
@@ -77,7 +77,7 @@ fn is_fresh(program: &Path) -> bool {
         return false;
     };
     let sources = sources.replace("\\ ", "\0");
-    let is_older = |at: SystemTime| at <= built;
+    let is_older = |source_time: SystemTime| source_time <= built;
     sources
         .split_whitespace()
         .all(|source| modified(Path::new(&source.replace('\0', " "))).is_ok_and(is_older))

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::client::retry_while_temporary;
 use super::cluster::{Cluster, wait_for};
-use super::limits::{LOOK_EVERY, QUEUE_LOOKS, QUEUED_WITHIN};
+use super::limits::{EMPTY_QUEUE_POLLS, POLL_INTERVAL, QUEUE_DRAIN_TIMEOUT};
 use super::programs::Programs;
 
 /// Replicas of a group, if there are enough shelves.
@@ -36,8 +36,8 @@ impl Cluster {
     /// On a timeout.
     pub fn wait_for_status(&self, code: i32) -> Value {
         wait_for(&format!("holdfast status ends with {code}"), || {
-            let (status, ended) = self.status();
-            (ended == Some(code)).then_some(status)
+            let (status, exit_code) = self.status();
+            (exit_code == Some(code)).then_some(status)
         })
     }
 
@@ -58,17 +58,22 @@ impl Cluster {
     /// # Panics
     /// On a timeout.
     pub fn wait_until_fully_replicated(&self) {
-        let runs = |replica: &Value| ["leader", "follower"].contains(&replica["state"].as_str().unwrap_or_default());
-        let is_whole = |group: &Value| {
+        let is_running =
+            |replica: &Value| ["leader", "follower"].contains(&replica["state"].as_str().unwrap_or_default());
+        let is_fully_replicated = |group: &Value| {
             let replicas = group["replicas"].as_array().expect("a list");
             group["leader"].is_string()
                 && group["is_changing"] == false
                 && replicas.len() == VOTERS
-                && replicas.iter().all(runs)
+                && replicas.iter().all(is_running)
         };
         wait_for("every group has all its replicas", || {
             let (status, _) = self.status();
-            status["groups"].as_array()?.iter().all(is_whole).then_some(())
+            status["groups"]
+                .as_array()?
+                .iter()
+                .all(is_fully_replicated)
+                .then_some(())
         });
     }
 
@@ -97,12 +102,12 @@ impl Cluster {
     /// When all retries fail.
     #[must_use]
     pub fn tool_json(&self, arguments: &[&str]) -> Value {
-        let ask = || {
+        let run_tool = || {
             let output = self.tool(&[arguments, &["--json"]].concat());
-            let told = serde_json::from_slice(&output.stdout);
-            told.map_err(|error| format!("{arguments:?}: {error}: {}", String::from_utf8_lossy(&output.stderr)))
+            let parsed = serde_json::from_slice(&output.stdout);
+            parsed.map_err(|error| format!("{arguments:?}: {error}: {}", String::from_utf8_lossy(&output.stderr)))
         };
-        retry_while_temporary(|_: &String| true, ask).unwrap_or_else(|error| panic!("{error}"))
+        retry_while_temporary(|_: &String| true, run_tool).unwrap_or_else(|error| panic!("{error}"))
     }
 
     /// Returns the kinds of the events that the operator's tool lists with these arguments, in order.
@@ -110,8 +115,8 @@ impl Cluster {
     /// # Panics
     /// When the tool fails.
     #[must_use]
-    pub fn events(&self, of: &[&str]) -> Vec<String> {
-        let events = self.tool_json(&[&["events"], of].concat());
+    pub fn events(&self, filter: &[&str]) -> Vec<String> {
+        let events = self.tool_json(&[&["events"], filter].concat());
         let events = events.as_array().expect("a list").iter();
         events
             .map(|event| event["kind"].as_str().expect("a word").to_owned())
@@ -123,11 +128,14 @@ impl Cluster {
     ///
     /// # Panics
     /// On a timeout.
-    pub fn wait_for_events(&self, of: &[&str], wanted: &[&str]) {
-        wait_for(&format!("{wanted:?} of {of:?}"), || {
-            let events = self.events(of);
-            let mut told = events.iter();
-            wanted.iter().all(|kind| told.any(|told| told == kind)).then_some(())
+    pub fn wait_for_events(&self, filter: &[&str], expected_kinds: &[&str]) {
+        wait_for(&format!("{expected_kinds:?} of {filter:?}"), || {
+            let events = self.events(filter);
+            let mut listed = events.iter();
+            expected_kinds
+                .iter()
+                .all(|kind| listed.any(|listed| listed == kind))
+                .then_some(())
         });
     }
 
@@ -136,11 +144,11 @@ impl Cluster {
     ///
     /// # Panics
     /// On a timeout.
-    pub fn wait_for_levels(&self, knows: u64) -> Value {
-        wait_for(&format!("every node supports level {knows}"), || {
+    pub fn wait_for_levels(&self, max_level: u64) -> Value {
+        wait_for(&format!("every node supports level {max_level}"), || {
             let status = self.tool_json(&["upgrade", "status"]);
             let mut nodes = status["nodes"].as_array()?.iter();
-            nodes.all(|node| node["knows"] == knows).then_some(status)
+            nodes.all(|node| node["knows"] == max_level).then_some(status)
         })
     }
 
@@ -151,10 +159,10 @@ impl Cluster {
     /// When the tool still refuses at the timeout.
     pub fn finish_upgrade(&self) -> u64 {
         let finish = || {
-            let ended = self.tool(&["upgrade", "finish"]);
-            match ended.status.success() {
+            let output = self.tool(&["upgrade", "finish"]);
+            match output.status.success() {
                 true => Ok(()),
-                false => Err(String::from_utf8_lossy(&ended.stderr).into_owned()),
+                false => Err(String::from_utf8_lossy(&output.stderr).into_owned()),
             }
         };
         retry_while_temporary(|_: &String| true, finish).unwrap_or_else(|refusal| panic!("{refusal}"));
@@ -180,13 +188,16 @@ impl Cluster {
     /// # Panics
     /// On a timeout.
     pub fn wait_until_delivered(&self) {
-        let deadline = Instant::now() + QUEUED_WITHIN;
-        let mut looks = 0;
-        while looks < QUEUE_LOOKS {
+        let deadline = Instant::now() + QUEUE_DRAIN_TIMEOUT;
+        let mut empty_polls = 0;
+        while empty_polls < EMPTY_QUEUE_POLLS {
             let waiting = self.queued();
-            looks = if waiting.is_empty() { looks + 1 } else { 0 };
-            assert!(Instant::now() < deadline, "queued mail was not delivered in time: {waiting:#?}");
-            thread::sleep(LOOK_EVERY);
+            empty_polls = if waiting.is_empty() { empty_polls + 1 } else { 0 };
+            assert!(
+                Instant::now() < deadline,
+                "queued mail was not delivered in time: {waiting:#?}"
+            );
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
@@ -212,9 +223,9 @@ impl Cluster {
             .stderr(Stdio::piped())
             .spawn()
             .expect("the tool runs");
-        let mut told = tool.stdin.take().expect("a pipe");
-        writeln!(told, "{line}").expect("the tool reads");
-        drop(told);
+        let mut stdin = tool.stdin.take().expect("a pipe");
+        writeln!(stdin, "{line}").expect("the tool reads");
+        drop(stdin);
         tool.wait_with_output().expect("the tool ends")
     }
 
@@ -224,11 +235,13 @@ impl Cluster {
     /// # Panics
     /// When the tool cannot be started.
     #[must_use]
-    pub fn tool_on_terminal(&self, arguments: &str, shown: &Path) -> Child {
-        let tool = Programs::get().tool.display();
+    pub fn tool_on_terminal(&self, arguments: &str, output_file: &Path) -> Child {
+        let tool = Programs::under_test().tool.display();
         let command = format!("exec '{tool}' --dir '{}' {arguments}", self.dir.display());
         let mut script = Command::new("script");
-        script.args(["--quiet", "--flush", "--command", &command]).arg(shown);
+        script
+            .args(["--quiet", "--flush", "--command", &command])
+            .arg(output_file);
         script.env("TERM", "xterm").stdin(Stdio::null()).stdout(Stdio::null());
         script.spawn().expect("script runs")
     }
@@ -246,7 +259,7 @@ impl Cluster {
     }
 
     pub(super) fn tool_command(&self) -> Command {
-        let mut command = Command::new(&Programs::get().tool);
+        let mut command = Command::new(&Programs::under_test().tool);
         command.arg("--dir").arg(&self.dir);
         command
     }

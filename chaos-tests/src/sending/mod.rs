@@ -62,13 +62,13 @@ impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self {
             sent,
-            faults: strikes,
+            faults: fault_count,
             in_flight,
-            duplicated: doubled,
+            duplicated: duplicates,
         } = self;
         write!(
             f,
-            "{strikes} faults, {sent} sent, 0 lost, {doubled} duplicated of {in_flight} in flight"
+            "{fault_count} faults, {sent} sent, 0 lost, {duplicates} duplicated of {in_flight} in flight"
         )
     }
 }
@@ -80,26 +80,26 @@ impl fmt::Display for Report {
 ///
 /// # Panics
 /// When the cluster does not start, or accepts no mail.
-pub fn run(harms: &[SenderFault]) -> Result<Report, String> {
+pub fn run(faults: &[SenderFault]) -> Result<Report, String> {
     let receiver = Receiver::start().expect("a port is free");
-    let cluster = relaying_to(SHAPE, receiver.port);
+    let cluster = start_relaying_cluster(SHAPE, receiver.port);
     let mut run = Run {
         cluster,
         receiver,
         sent: 0,
-        strikes: 0,
+        fault_count: 0,
     };
-    for (harm, node) in harms.iter().zip((1..=SHAPE.nodes).cycle()) {
-        if let Err(violation) = run.round(*harm, node) {
+    for (fault, node) in faults.iter().zip((1..=SHAPE.nodes).cycle()) {
+        if let Err(violation) = run.round(*fault, node) {
             return Err(format!(
-                "{harm:?} of n{node}: {violation}; see {}",
+                "{fault:?} of n{node}: {violation}; see {}",
                 run.cluster.preserve_dir().display()
             ));
         }
     }
-    Ok(run.receiver.with(|state| Report {
+    Ok(run.receiver.with_state(|state| Report {
         sent: run.sent,
-        faults: run.strikes,
+        faults: run.fault_count,
         in_flight: state.in_flight.len(),
         duplicated: state.arrivals.values().filter(|count| **count > 1).count(),
     }))
@@ -110,7 +110,7 @@ pub fn run(harms: &[SenderFault]) -> Result<Report, String> {
 /// # Panics
 /// When the cluster does not start.
 #[must_use]
-pub fn relaying_to(shape: Shape, port: u16) -> Cluster {
+pub fn start_relaying_cluster(shape: Shape, port: u16) -> Cluster {
     let mut cluster = Cluster::start(shape);
     cluster.stop();
     relay_to(&cluster, port);
@@ -153,38 +153,38 @@ struct Run {
     cluster: Cluster,
     receiver: Receiver,
     sent: u64,
-    strikes: usize,
+    fault_count: usize,
 }
 
 impl Run {
-    fn round(&mut self, harm: SenderFault, node: u16) -> Result<(), String> {
-        if harm == SenderFault::EachCommit {
+    fn round(&mut self, fault: SenderFault, node: u16) -> Result<(), String> {
+        if fault == SenderFault::EachCommit {
             return self.kill_in_each_commit(node);
         }
-        self.strikes += 1;
+        self.fault_count += 1;
         self.receiver
-            .with(|state| (state.is_holding, state.suspect_below) = (true, u64::MAX));
+            .with_state(|state| (state.is_holding, state.suspect_below) = (true, u64::MAX));
         self.send_burst(node);
         if !self.receiver.wait_until(|state| state.held > 0) {
             return Err("no message reached the remote server".to_owned());
         }
         let pid = self.cluster.pid(node);
-        match harm {
+        match fault {
             SenderFault::KillBefore | SenderFault::Loss | SenderFault::EachCommit => self.cluster.kill(node),
             SenderFault::KillAfter => {
-                self.receiver.with(|state| state.is_holding = false);
+                self.receiver.with_state(|state| state.is_holding = false);
                 self.receiver.wait_until(|state| state.held == 0);
                 self.cluster.kill(node);
             }
             SenderFault::Freeze => kill(pid, Signal::SIGSTOP).expect("the node is running"),
             SenderFault::Stop => {
-                self.receiver.with(|state| state.is_holding = false);
+                self.receiver.with_state(|state| state.is_holding = false);
                 self.cluster.stop_node(node);
             }
         }
         self.receiver
-            .with(|state| (state.is_holding, state.suspect_below) = (false, state.connections));
-        if matches!(harm, SenderFault::KillBefore | SenderFault::KillAfter) {
+            .with_state(|state| (state.is_holding, state.suspect_below) = (false, state.connections));
+        if matches!(fault, SenderFault::KillBefore | SenderFault::KillAfter) {
             self.cluster.start_node(node);
         }
         let sent = self.sent;
@@ -192,18 +192,18 @@ impl Run {
         // One empty result is enough, since nothing is added to the queue. Each poll waits a long time for a frozen node.
         let poll = || match self.cluster.queued().len() {
             0 => Ok(()),
-            left => Err(format!("{left} messages stay in the queue")),
+            queued => Err(format!("{queued} messages stay in the queue")),
         };
         retry_while_temporary(|_| true, poll)?;
-        self.receiver.with(|state| state.suspect_below = 0);
-        match harm {
+        self.receiver.with_state(|state| state.suspect_below = 0);
+        match fault {
             SenderFault::Freeze => kill(pid, Signal::SIGCONT).expect("the frozen node exists"),
             SenderFault::Loss | SenderFault::Stop => self.cluster.start_node(node),
             SenderFault::KillBefore | SenderFault::KillAfter | SenderFault::EachCommit => {}
         }
         self.cluster.wait_until_up(node);
         self.cluster.wait_until_fully_replicated();
-        self.check(if harm == SenderFault::Stop { BURST } else { 0 })
+        self.check(if fault == SenderFault::Stop { BURST } else { 0 })
     }
 
     fn send_burst(&mut self, node: u16) {
@@ -215,13 +215,16 @@ impl Run {
 
     /// Checks all rounds so far, so that a late duplicate is caught in the next round. The last `exactly_once` messages must not
     /// arrive twice at all.
-    fn check(&self, single: u64) -> Result<(), String> {
-        self.receiver.with(|state| {
+    fn check(&self, exactly_once: u64) -> Result<(), String> {
+        self.receiver.with_state(|state| {
             for number in 0..self.sent {
-                let most = 1 + u32::from(state.in_flight.contains(&number) && number < self.sent - single);
+                let max_arrivals =
+                    1 + u32::from(state.in_flight.contains(&number) && number < self.sent - exactly_once);
                 match state.arrivals.get(&number) {
                     None => return Err(format!("message {number} is lost")),
-                    Some(count) if *count > most => return Err(format!("message {number} arrived {count} times")),
+                    Some(count) if *count > max_arrivals => {
+                        return Err(format!("message {number} arrived {count} times"));
+                    }
                     Some(_) => {}
                 }
             }

@@ -6,12 +6,12 @@ use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 use std::thread;
 
-use crate::process::limits::PATIENCE;
+use crate::process::limits::WAIT_TIMEOUT;
 
 /// The field that has the number of a message.
 pub(super) const NUMBER_FIELD: &str = "Subject: number ";
 /// Recipients with this prefix are rejected.
-pub(super) const UNKNOWN: &str = "nobody@";
+pub(super) const UNKNOWN_RECIPIENT_PREFIX: &str = "nobody@";
 
 /// The mock remote server. It listens until the process ends.
 pub struct Receiver {
@@ -69,18 +69,18 @@ impl Receiver {
 
     /// Sets whether all recipients are deferred.
     pub fn defer(&self, is_deferring: bool) {
-        self.with(|state| state.is_deferring = is_deferring);
+        self.with_state(|state| state.is_deferring = is_deferring);
     }
 
     /// Waits for the message with this number. Returns the number and arrival count of each message received.
     #[must_use]
-    pub fn arrivals_with(&self, number: u64) -> Vec<(u64, u32)> {
+    pub fn wait_for_arrival(&self, number: u64) -> Vec<(u64, u32)> {
         self.wait_until(|state| state.arrivals.contains_key(&number));
-        self.with(|state| state.arrivals.clone().into_iter().collect())
+        self.with_state(|state| state.arrivals.clone().into_iter().collect())
     }
 
-    pub(super) fn with<T>(&self, change: impl FnOnce(&mut State) -> T) -> T {
-        self.shared.with(change)
+    pub(super) fn with_state<T>(&self, change: impl FnOnce(&mut State) -> T) -> T {
+        self.shared.with_state(change)
     }
 
     /// Returns whether the condition became true before the timeout.
@@ -94,7 +94,7 @@ impl Shared {
         self.state.lock().expect("the lock is not poisoned")
     }
 
-    fn with<T>(&self, change: impl FnOnce(&mut State) -> T) -> T {
+    fn with_state<T>(&self, change: impl FnOnce(&mut State) -> T) -> T {
         let outcome = change(&mut self.lock());
         self.changed.notify_all();
         outcome
@@ -103,12 +103,12 @@ impl Shared {
     fn wait_until(&self, holds: impl Fn(&State) -> bool) -> bool {
         let waited = self
             .changed
-            .wait_timeout_while(self.lock(), PATIENCE, |state| !holds(state));
+            .wait_timeout_while(self.lock(), WAIT_TIMEOUT, |state| !holds(state));
         !waited.expect("the lock is not poisoned").1.timed_out()
     }
 
     fn serve(&self, mut stream: &TcpStream) -> io::Result<()> {
-        let connection = self.with(|state| {
+        let connection = self.with_state(|state| {
             state.connections += 1;
             state.connections - 1
         });
@@ -121,13 +121,13 @@ impl Shared {
                     stream.write_all(b"354 go on\r\n")?;
                     self.accept_message(connection, read_message(&mut lines)?);
                     let replied = stream.write_all(b"250 taken\r\n");
-                    self.with(|state| state.held -= 1);
+                    self.with_state(|state| state.held -= 1);
                     replied?;
                 }
                 _ if command.starts_with("RCPT") && self.lock().is_deferring => {
                     stream.write_all(b"451 4.3.0 later\r\n")?
                 }
-                _ if command.contains(UNKNOWN) => stream.write_all(b"550 5.1.1 no such person\r\n")?,
+                _ if command.contains(UNKNOWN_RECIPIENT_PREFIX) => stream.write_all(b"550 5.1.1 no such person\r\n")?,
                 _ => stream.write_all(b"250 ok\r\n")?,
             }
         }
@@ -136,7 +136,7 @@ impl Shared {
 
     /// Counts a message, and waits until it may be answered.
     fn accept_message(&self, connection: u64, number: u64) {
-        self.with(|state| {
+        self.with_state(|state| {
             *state.arrivals.entry(number).or_default() += 1;
             if connection < state.suspect_below {
                 state.in_flight.insert(number);

@@ -28,18 +28,18 @@ pub struct Load {
 /// Starts the clients.
 #[must_use]
 pub fn start(world: &Arc<World>) -> Load {
-    start_as(world, |_| true)
+    start_with_write_filter(world, |_| true)
 }
 
 /// Like [`Self::start`], but each group gets only reads for a quarter of the time, so that faults also hit idle groups.
 #[must_use]
 pub fn start_with_lulls(world: &Arc<World>) -> Load {
-    start_as(world, |group| {
+    start_with_write_filter(world, |group| {
         !(simulation::elapsed().as_secs() / QUIET_PERIOD.as_secs() + u64::from(group.0)).is_multiple_of(4)
     })
 }
 
-fn start_as(world: &Arc<World>, takes_writes: fn(GroupId) -> bool) -> Load {
+fn start_with_write_filter(world: &Arc<World>, takes_writes: fn(GroupId) -> bool) -> Load {
     let load = Load {
         stop: Arc::default(),
         running: Arc::default(),
@@ -85,10 +85,10 @@ async fn step(world: &Arc<World>, node: usize, takes_writes: fn(GroupId) -> bool
     let with_blob = world.random(3) == 0;
     let value = world.oracle.begin(group, key, with_blob);
     let outcome = append(&replicator, group, key, value, with_blob).await;
-    let same_start = world.machines[node].replicator().is_some_and(|(now, _)| now == start);
+    let is_same_incarnation = world.machines[node].replicator().is_some_and(|(now, _)| now == start);
     match outcome {
-        Ok(position) if same_start => world.oracle.acknowledged(value, position),
-        Err(ProposeError::NotDone { .. }) if same_start => world.oracle.not_done(value),
+        Ok(position) if is_same_incarnation => world.oracle.acknowledged(value, position),
+        Err(ProposeError::NotDone { .. }) if is_same_incarnation => world.oracle.not_done(value),
         // If the node died meanwhile, its client got no answer.
         _ => world.oracle.unknown(value),
     }

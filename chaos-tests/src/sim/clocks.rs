@@ -23,17 +23,17 @@ const HANDOVER_TIMEOUT: Duration = Duration::from_secs(3);
 /// # Errors
 /// When a node with a wrong clock leads.
 pub async fn inject_faults(world: &Arc<World>, duration: Duration) -> Result<BTreeMap<&'static str, usize>, Violation> {
-    let end = simulation::elapsed() + duration;
+    let deadline = simulation::elapsed() + duration;
     let mut faults = BTreeMap::new();
-    while simulation::elapsed() < end {
+    while simulation::elapsed() < deadline {
         simulation::sleep(Duration::from_millis(500 + world.random(4_000))).await;
         let machine = world.pick(&world.machines);
-        let ahead = if world.random(2) == 0 { 1 } else { -1 };
+        let direction = if world.random(2) == 0 { 1 } else { -1 };
         let (kind, skew_ms) = match world.random(2) {
             0 => ("wrong clock", SKEW_MS_MIN + random(world, HOUR_MS - 2 * SKEW_MS_MIN)),
             _ => ("clock that jumps", HOUR_MS + SKEW_MS_MIN + random(world, 9 * HOUR_MS)),
         };
-        machine.skew(ahead * skew_ms);
+        machine.skew(direction * skew_ms);
         let restarts = world.random(3) == 0;
         if restarts {
             world.crash(machine, Crash::KeepAll);
@@ -41,9 +41,9 @@ pub async fn inject_faults(world: &Arc<World>, duration: Duration) -> Result<BTr
         }
         simulation::sleep(HANDOVER_TIMEOUT).await;
         // A running node ignores a clock jump, so its time stays correct.
-        let is_off = skew_ms < HOUR_MS || restarts;
-        if is_off {
-            must_not_lead(machine)?;
+        let has_wrong_time = skew_ms < HOUR_MS || restarts;
+        if has_wrong_time {
+            check_not_leading(machine)?;
         }
         simulation::sleep(Duration::from_millis(world.random(3_000))).await;
         machine.skew(0);
@@ -57,7 +57,7 @@ fn random(world: &World, bound: i64) -> i64 {
     i64::try_from(world.random(bound)).unwrap_or(0)
 }
 
-fn must_not_lead(machine: &Machine) -> Result<(), Violation> {
+fn check_not_leading(machine: &Machine) -> Result<(), Violation> {
     let Some((_, replicator)) = machine.replicator() else {
         return Ok(());
     };

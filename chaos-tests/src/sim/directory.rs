@@ -36,7 +36,7 @@ pub struct Directory {
     rows: Mutex<Arc<Rows>>,
     successions: AtomicUsize,
     /// Whether intact replicas move. They move while faults are injected, but not while the oracle inspects them.
-    pub(super) moves_intact: AtomicBool,
+    pub(super) moves_intact_replicas: AtomicBool,
     /// Levels of the cluster and the groups. They go one level beyond the highest that the product's directory supports.
     pub levels: Levels,
 }
@@ -45,7 +45,7 @@ pub struct Directory {
 pub(super) struct Rows {
     pub(super) topology: Topology,
     pub(super) nodes: BTreeSet<NodeId>,
-    pub(super) spots: Vec<ShelfSite>,
+    pub(super) sites: Vec<ShelfSite>,
     pub(super) replicas: Vec<Assignment>,
     pub(super) groups: Groups,
 }
@@ -56,7 +56,7 @@ impl Rows {
         let topology = expect_ready(directory.topology(Read::Fresh)).expect("an in-memory read succeeds");
         let topology = topology.expect("the cluster is bootstrapped");
         let shelves = topology.shelves.iter().filter(|info| info.id != SYSTEM_REPLICA.1.shelf);
-        let spots = Vec::from_iter(shelves.map(|info| ShelfSite {
+        let sites = Vec::from_iter(shelves.map(|info| ShelfSite {
             node: info.record.node,
             shelf: info.id,
             labels: Labels::default(),
@@ -70,16 +70,16 @@ impl Rows {
             row.lost_ms.take_if(|ms| Some(*ms) != last_ms);
         }
         Self {
-            nodes: spots.iter().map(|spot| spot.node).collect(),
+            nodes: sites.iter().map(|site| site.node).collect(),
             groups: by_group(&replicas),
             topology,
-            spots,
+            sites,
             replicas,
         }
     }
 
     pub(super) fn has_shelf(&self, shelf: ShelfId) -> bool {
-        self.spots.iter().any(|spot| spot.shelf == shelf)
+        self.sites.iter().any(|spot| spot.shelf == shelf)
     }
 
     /// The replicas that are not retired.
@@ -125,7 +125,7 @@ fn bootstrap_command(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Bootstrap
 
 impl Directory {
     /// Creates the directory for the groups as they are bootstrapped.
-    pub(super) fn of(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Self {
+    pub(super) fn bootstrapped(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Self {
         let mut replica = MemoryReplica::new(GroupId::SYSTEM);
         (replica.level, replica.now_ms) = (Level::MAX_SUPPORTED, wall_ms());
         let system_group = Arc::new(MemoryGroups::new([replica]));
@@ -133,11 +133,11 @@ impl Directory {
         expect_ready(directory.change(bootstrap_command(places, groups))).expect("the shape is possible");
         let rows = Rows::read(&system_group);
         Self {
-            levels: Levels::of(rows.nodes.iter().copied(), rows.groups.keys().copied()),
+            levels: Levels::bootstrapped(rows.nodes.iter().copied(), rows.groups.keys().copied()),
             rows: Mutex::new(Arc::new(rows)),
             system_group,
             successions: AtomicUsize::new(0),
-            moves_intact: AtomicBool::new(false),
+            moves_intact_replicas: AtomicBool::new(false),
         }
     }
 
@@ -206,10 +206,10 @@ impl Directory {
 
     /// Returns the replicas that are being moved, and those that still lack a replacement.
     pub(super) fn moving_replicas(&self) -> Vec<Assignment> {
-        let all = self.rows();
-        let vacant = all.groups.iter().flat_map(|(group, rows)| vacancies(rows, *group));
-        let on_its_way = all.live().filter(|row| row.stage != Stage::Member);
-        vacant.chain(on_its_way.copied()).collect()
+        let snapshot = self.rows();
+        let vacant = snapshot.groups.iter().flat_map(|(group, rows)| vacancies(rows, *group));
+        let joining = snapshot.live().filter(|row| row.stage != Stage::Member);
+        vacant.chain(joining.copied()).collect()
     }
 
     /// Returns the groups that accept requests.
@@ -221,7 +221,7 @@ impl Directory {
 
     /// Enables or disables moves of intact replicas. Cancels every drain.
     pub(super) fn allow_intact_moves(&self, may_move: bool) {
-        self.moves_intact.store(may_move, Ordering::Relaxed);
+        self.moves_intact_replicas.store(may_move, Ordering::Relaxed);
         self.drain_only(None);
     }
 
@@ -230,14 +230,14 @@ impl Directory {
         let rows = self.rows();
         let members: Vec<_> = wanted_members(&rows.replicas, group).into_values().collect();
         let (place, _) = world.pick(&members);
-        let has_spare = rows.spots.len() > members.len();
+        let has_spare = rows.sites.len() > members.len();
         self.drain_only(has_spare.then_some(place.shelf));
         has_spare
     }
 
-    fn drain_only(&self, wanted: Option<ShelfId>) {
+    fn drain_only(&self, target_shelf: Option<ShelfId>) {
         for info in &self.rows().topology.shelves {
-            let (shelf, drained) = (info.id, Some(info.id) == wanted);
+            let (shelf, drained) = (info.id, Some(info.id) == target_shelf);
             if info.record.drained != drained {
                 self.must_apply(DrainShelf {
                     shelf,

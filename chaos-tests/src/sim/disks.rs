@@ -16,7 +16,7 @@ pub(super) fn inject_fault(world: &World, machine: &Machine) -> &'static str {
     let (_, disk) = world.pick(&machine.disks);
     let mut faults = disk.faults();
     let class = *world.pick(&[ErrorClass::Link, ErrorClass::Medium]);
-    let what = match world.random(5) {
+    let fault_name = match world.random(5) {
         0 => {
             faults.fail_writes = Some(class);
             "failing writes"
@@ -39,7 +39,7 @@ pub(super) fn inject_fault(world: &World, machine: &Machine) -> &'static str {
         }
     };
     disk.set_faults(faults);
-    what
+    fault_name
 }
 
 /// Stops a machine that is still running with a failed shelf. In the simulator, a shelf reopens only when its node restarts.

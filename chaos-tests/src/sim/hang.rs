@@ -26,8 +26,8 @@ pub async fn hang_each(world: &Arc<World>) -> Result<BTreeMap<&'static str, usiz
         let mut hanging = disk.faults();
         hanging.stalled = true;
         disk.set_faults(hanging.clone());
-        let end = simulation::elapsed() + HANG_DURATION;
-        while simulation::elapsed() < end {
+        let deadline = simulation::elapsed() + HANG_DURATION;
+        while simulation::elapsed() < deadline {
             write_everywhere(world).await?;
             simulation::sleep(Duration::from_millis(world.random(400))).await;
         }
@@ -55,7 +55,7 @@ pub(super) async fn write_everywhere(world: &Arc<World>) -> Result<(), Violation
                 Some(Err(error)) => error.to_string(),
                 None => "a write waits".to_owned(),
             };
-            return Err(Violation::HeldUp { group, what });
+            return Err(Violation::BlockedByDisk { group, what });
         }
     }
     Ok(())

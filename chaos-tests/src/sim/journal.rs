@@ -27,14 +27,14 @@ use replication::{AppliedAt, Command, KeyRange, ShelfError, StateMachine, StateT
 pub const KEYS: u8 = 4;
 
 /// The level after the highest one that the product supports.
-pub const NEXT: Level = Level(Level::MAX_SUPPORTED.0 + 1);
+pub const NEXT_LEVEL: Level = Level(Level::MAX_SUPPORTED.0 + 1);
 
 /// Bytes of an item before [`NEXT_LEVEL`].
 const ITEM_BYTES: usize = 16;
 /// The first byte of an item from [`NEXT_LEVEL`] on, unless its command specifies another.
-const PLAIN: u8 = 1;
+const DEFAULT_ITEM_TAG: u8 = 1;
 /// The last byte of a command from [`NEXT_LEVEL`] on.
-const MARKED: u8 = 2;
+const COMMAND_TAG: u8 = 2;
 
 /// One appended value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -46,19 +46,19 @@ pub struct Item {
 }
 
 /// The query for log time: a key that no list has.
-pub const LOG_TIME: u8 = 0xFF;
+pub const LOG_TIME_KEY: u8 = 0xFF;
 
 /// The command that appends `value` under `key`, for a group at `level`.
 #[must_use]
 pub fn append(level: Level, key: u8, value: u64) -> Command {
-    let is_next = level >= NEXT;
+    let is_next = level >= NEXT_LEVEL;
     let mut payload = vec![key];
     payload.extend_from_slice(&value.to_be_bytes());
-    payload.extend(is_next.then_some(MARKED));
+    payload.extend(is_next.then_some(COMMAND_TAG));
     Command {
         payload: payload.into(),
         blob: None,
-        level: if is_next { NEXT } else { Level::FIRST },
+        level: if is_next { NEXT_LEVEL } else { Level::FIRST },
     }
 }
 
@@ -89,21 +89,21 @@ pub enum Part {
 #[derive(Clone, Copy, Debug)]
 pub struct Journal {
     /// The highest level that the release supports.
-    pub knows: Level,
+    pub max_supported_level: Level,
     /// The part that breaks the rule: it depends on the level that the release supports instead of the group's level.
     pub ignores_group_level: Option<Part>,
 }
 
 impl Journal {
     /// Whether a part uses the [`NEXT_LEVEL`] behaviour in a group at `level`.
-    fn is_next(self, part: Part, level: Level) -> bool {
-        self.knows >= NEXT && (level >= NEXT || self.ignores_group_level == Some(part))
+    fn uses_next_level(self, part: Part, level: Level) -> bool {
+        self.max_supported_level >= NEXT_LEVEL && (level >= NEXT_LEVEL || self.ignores_group_level == Some(part))
     }
 
     /// Bytes of each item of a list.
     fn item_bytes(self, list: &[u8]) -> usize {
         // Values are small enough that their first byte is always 0.
-        let is_next = self.knows >= NEXT && list.first().is_some_and(|first| *first != 0);
+        let is_next = self.max_supported_level >= NEXT_LEVEL && list.first().is_some_and(|first| *first != 0);
         ITEM_BYTES + usize::from(is_next)
     }
 
@@ -112,7 +112,7 @@ impl Journal {
         match (self.item_bytes(list) > ITEM_BYTES, is_next) {
             (false, true) => list
                 .chunks_exact(ITEM_BYTES)
-                .flat_map(|item| [&[PLAIN], item].concat())
+                .flat_map(|item| [&[DEFAULT_ITEM_TAG], item].concat())
                 .collect(),
             (true, false) => list
                 .chunks_exact(ITEM_BYTES + 1)
@@ -135,43 +135,47 @@ impl Journal {
     }
 
     /// Returns the key, value and last byte of a command, or `None` if it is invalid for a group at `level`.
-    fn read(self, level: Level, payload: &[u8]) -> Option<(u8, &[u8], Option<u8>)> {
+    fn parse_command(self, level: Level, payload: &[u8]) -> Option<(u8, &[u8], Option<u8>)> {
         let (key, rest) = payload.split_first()?;
         let (value, rest) = rest.split_at_checked(8)?;
         match rest {
             [] => Some((*key, value, None)),
-            [_] if self.knows < NEXT => Some((*key, value, None)),
-            [mark] if level >= NEXT => Some((*key, value, Some(*mark))),
+            [_] if self.max_supported_level < NEXT_LEVEL => Some((*key, value, None)),
+            [tag] if level >= NEXT_LEVEL => Some((*key, value, Some(*tag))),
             _ => None,
         }
     }
 
     fn record_last_value(self, txn: &mut StateTxn<'_>, level: Level, value: &[u8]) -> Result<(), ShelfError> {
-        let kept = if self.is_next(Part::Limits, level) { 5 } else { 7 };
+        let max_values = if self.uses_next_level(Part::Limits, level) {
+            5
+        } else {
+            7
+        };
         let mut last = txn.get(b"l")?.map(|last| last.to_vec()).unwrap_or_default();
         last.extend_from_slice(value);
-        last.drain(..last.len().saturating_sub(kept * 8));
+        last.drain(..last.len().saturating_sub(max_values * 8));
         txn.put(*b"l", last);
         Ok(())
     }
 }
 
 impl StateMachine for Journal {
-    fn grows(&self, _: &[u8]) -> bool {
+    fn increases_disk_usage(&self, _: &[u8]) -> bool {
         true
     }
 
     fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt, payload: &[u8]) -> Result<Vec<u8>, ShelfError> {
-        let Some((key, value, mark)) = self.read(at.level, payload) else {
+        let Some((key, value, tag)) = self.parse_command(at.level, payload) else {
             return Ok(b"malformed".to_vec());
         };
         txn.put(*b"t", at.log_time_ms.to_be_bytes().to_vec());
         let row = [b'j', key];
         let list = txn.get(&row)?.unwrap_or_default();
-        let is_next = self.is_next(Part::Rows, at.level);
+        let is_next = self.uses_next_level(Part::Rows, at.level);
         let mut list = self.rewritten(&list, is_next);
         let blob = at.blob_len.map_or(0, |_| at.index.0);
-        list.extend(is_next.then_some(mark.unwrap_or(PLAIN)));
+        list.extend(is_next.then_some(tag.unwrap_or(DEFAULT_ITEM_TAG)));
         list.extend_from_slice(value);
         list.extend_from_slice(&blob.to_be_bytes());
         if blob != 0 {
@@ -182,17 +186,17 @@ impl StateMachine for Journal {
         self.record_last_value(txn, at.level, value)?;
         txn.emit(u64::from(key), value.to_vec());
         let mut reply = (count as u64).to_be_bytes().to_vec();
-        reply.extend(self.is_next(Part::Replies, at.level).then_some(0));
+        reply.extend(self.uses_next_level(Part::Replies, at.level).then_some(0));
         Ok(reply)
     }
 
     fn query(&self, view: &StateView, level: Level, request: &[u8]) -> Result<Vec<u8>, ShelfError> {
         let key = request.first().copied().unwrap_or_default();
-        if key == LOG_TIME {
+        if key == LOG_TIME_KEY {
             return Ok(view.get(b"t")?.map(|time| time.to_vec()).unwrap_or_default());
         }
         let list = view.get(&[b'j', key])?.unwrap_or_default();
-        Ok(self.rewritten(&list, self.is_next(Part::Replies, level)))
+        Ok(self.rewritten(&list, self.uses_next_level(Part::Replies, level)))
     }
 
     fn live_blobs(&self, view: &StateView, from: LogIndex, limit: usize) -> Result<Vec<LogIndex>, ShelfError> {

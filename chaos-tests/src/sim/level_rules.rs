@@ -10,7 +10,7 @@ use replication::simulation;
 use replication::{Command, GroupClient};
 use shelf::Crash;
 
-use super::journal::{self, NEXT, Part};
+use super::journal::{self, NEXT_LEVEL, Part};
 use super::oracle::{self, Violation};
 use super::unfit::{HANDOVER_TIMEOUT, set_unfit};
 use super::world::{Machine, World};
@@ -51,7 +51,7 @@ impl LevelRule {
     ];
 
     /// How many of the three machines have the newer release.
-    fn newer_programs(self) -> usize {
+    fn newer_release_count(self) -> usize {
         match self {
             Self::MarkedBefore | Self::ShelfSaysLevel => 3,
             Self::Follows(Part::Frames) => 1,
@@ -74,8 +74,8 @@ pub fn run(seed: u64, rule: LevelRule, is_in_force: bool) -> Result<Report, Viol
         if !is_in_force {
             world.disable_rule(rule);
         }
-        for machine in &world.machines[..rule.newer_programs()] {
-            machine.install(NEXT);
+        for machine in &world.machines[..rule.newer_release_count()] {
+            machine.install(NEXT_LEVEL);
         }
         world.start_all().await?;
         nemesis::heal(&world).await?;
@@ -99,8 +99,8 @@ pub fn run(seed: u64, rule: LevelRule, is_in_force: bool) -> Result<Report, Viol
 
 /// Waits for a condition that is certain to become true.
 async fn wait_until(condition: impl Fn() -> bool) {
-    let end = simulation::elapsed() + HEAL_TIMEOUT;
-    while !condition() && simulation::elapsed() < end {
+    let deadline = simulation::elapsed() + HEAL_TIMEOUT;
+    while !condition() && simulation::elapsed() < deadline {
         simulation::sleep(Duration::from_millis(5)).await;
     }
 }
@@ -122,9 +122,9 @@ async fn move_leaders_to(world: &World, leading: &[Machine]) {
 }
 
 /// Tries to raise the cluster to a level that one of the releases does not support.
-fn raise(world: &World, asks: bool) {
-    world.keep_old_programs.store(true, Ordering::Relaxed);
-    match asks {
+fn raise(world: &World, checks_nodes: bool) {
+    world.keep_old_releases.store(true, Ordering::Relaxed);
+    match checks_nodes {
         // The directory may refuse the raise.
         true => drop(world.directory.levels.raise()),
         false => world.directory.levels.raise_unchecked(),
@@ -146,12 +146,12 @@ async fn downgrade(world: &Arc<World>, machines: &[Machine], crash: Crash) -> Re
 /// Two of three nodes are downgraded just as the level is raised. While they run, the group must accept writes.
 async fn downgrade_before_level_is_adopted(world: &Arc<World>) -> Result<(), Violation> {
     let (newer, older) = world.machines.split_at(1);
-    world.keep_old_programs.store(true, Ordering::Relaxed);
+    world.keep_old_releases.store(true, Ordering::Relaxed);
     world.directory.levels.raise_unchecked();
     downgrade(world, older, Crash::KeepAll).await?;
     move_leaders_to(world, newer).await;
     hang::write_everywhere(world).await?;
-    world.keep_old_programs.store(false, Ordering::Relaxed);
+    world.keep_old_releases.store(false, Ordering::Relaxed);
     Ok(())
 }
 
@@ -163,7 +163,7 @@ async fn propose_above_group_level(world: &World, is_in_force: bool) {
         return;
     };
     let value = world.oracle.begin(group, 0, false);
-    let command = journal::append(NEXT, 0, value);
+    let command = journal::append(NEXT_LEVEL, 0, value);
     let level = if is_in_force { command.level } else { Level::FIRST };
     // The outcome is unknown.
     let _ = client::propose(&replicator, group, Command { level, ..command }).await;
@@ -174,15 +174,15 @@ async fn propose_above_group_level(world: &World, is_in_force: bool) {
 async fn downgrade_after_level_is_adopted(world: &Arc<World>) -> Result<(), Violation> {
     let (group, machine) = (world.groups[0].group, &world.machines[2]);
     world.directory.levels.raise_unchecked();
-    let has_taken_up = |machine: &Machine| {
+    let has_adopted_level = |machine: &Machine| {
         let replicator = machine.replicator();
-        replicator.is_some_and(|(_, replicator)| replicator.level(group) >= NEXT)
+        replicator.is_some_and(|(_, replicator)| replicator.level(group) >= NEXT_LEVEL)
     };
-    wait_until(|| has_taken_up(machine)).await;
+    wait_until(|| has_adopted_level(machine)).await;
     simulation::sleep(SYNC_WAIT).await;
-    world.keep_old_programs.store(true, Ordering::Relaxed);
+    world.keep_old_releases.store(true, Ordering::Relaxed);
     downgrade(world, std::slice::from_ref(machine), Crash::LoseUnsynced).await?;
     write_and_compare(world).await?;
-    world.keep_old_programs.store(false, Ordering::Relaxed);
+    world.keep_old_releases.store(false, Ordering::Relaxed);
     Ok(())
 }

@@ -17,7 +17,7 @@ use replication::Replicator;
 use replication::simulation::{self, SimTypes};
 use shelf::Crash;
 
-use super::journal::NEXT;
+use super::journal::NEXT_LEVEL;
 use super::oracle::Violation;
 use super::world::{Machine, Running, World};
 use super::{disks, nemesis};
@@ -31,7 +31,7 @@ pub struct Levels(Mutex<Rows>);
 struct Rows {
     cluster: Level,
     /// The level to which the administrator repeatedly tries to raise the cluster.
-    wanted: Level,
+    target: Level,
     /// All nodes, each with the highest level that its release has announced.
     nodes: BTreeMap<NodeId, Option<Level>>,
     groups: BTreeMap<GroupId, Level>,
@@ -39,10 +39,10 @@ struct Rows {
 
 impl Levels {
     /// Creates the state of a cluster that the older release bootstrapped.
-    pub(super) fn of(nodes: impl Iterator<Item = NodeId>, groups: impl Iterator<Item = GroupId>) -> Self {
+    pub(super) fn bootstrapped(nodes: impl Iterator<Item = NodeId>, groups: impl Iterator<Item = GroupId>) -> Self {
         Self(Mutex::new(Rows {
             cluster: Level::MAX_SUPPORTED,
-            wanted: Level::MAX_SUPPORTED,
+            target: Level::MAX_SUPPORTED,
             nodes: nodes.map(|node| (node, None)).collect(),
             groups: groups.map(|group| (group, Level::FIRST)).collect(),
         }))
@@ -72,7 +72,7 @@ impl Levels {
     pub(super) fn raise(&self) -> Result<(), RaiseLevelError> {
         let mut rows = self.rows();
         let to = rows.cluster.next();
-        let nodes = rows.nodes.iter().map(|(node, knows)| (*node, *knows));
+        let nodes = rows.nodes.iter().map(|(node, max_level)| (*node, *max_level));
         let groups = rows.groups.iter().map(|(group, level)| (*group, *level));
         may_raise(rows.cluster, nodes, groups, to)?;
         rows.cluster = to;
@@ -87,10 +87,10 @@ impl Levels {
 
     /// Records the highest level that a node's release supports, and the highest that its shelves record. Returns the cluster's
     /// level.
-    fn announce(&self, node: NodeId, knows: Level, seen: Level) -> Level {
+    fn announce(&self, node: NodeId, max_level: Level, shelf_level: Level) -> Level {
         let mut rows = self.rows();
-        rows.nodes.insert(node, Some(knows));
-        rows.cluster = rows.cluster.max(seen);
+        rows.nodes.insert(node, Some(max_level));
+        rows.cluster = rows.cluster.max(shelf_level);
         rows.cluster
     }
 
@@ -101,18 +101,18 @@ impl Levels {
 
     fn record_group_level(&self, group: GroupId, level: Level) {
         let mut rows = self.rows();
-        let noted = rows.groups.entry(group).or_default();
-        *noted = level.max(*noted);
+        let recorded = rows.groups.entry(group).or_default();
+        *recorded = level.max(*recorded);
     }
 }
 
 /// Gives each machine one of the two releases, before the machine starts for the first time.
-pub(super) fn assign_mixed_programs(world: &World) {
+pub(super) fn assign_mixed_releases(world: &World) {
     for machine in &world.machines {
         machine.install(if world.random(4) == 0 {
             Level::MAX_SUPPORTED
         } else {
-            NEXT
+            NEXT_LEVEL
         });
     }
 }
@@ -122,7 +122,7 @@ pub(super) fn assign_mixed_programs(world: &World) {
 pub(super) fn announce(world: &World, machine: &Machine, running: &Running) -> bool {
     let Running { replicator, shelves } = running;
     if world.network.reaches_majority(machine.id, world.members().count()) {
-        let seen = shelves
+        let shelf_level = shelves
             .values()
             .map(|shelf| shelf.level().level)
             .max()
@@ -130,40 +130,40 @@ pub(super) fn announce(world: &World, machine: &Machine, running: &Running) -> b
         let cluster = world
             .directory
             .levels
-            .announce(machine.id, world.max_accepted_level(machine), seen);
+            .announce(machine.id, world.max_accepted_level(machine), shelf_level);
         replicator.record_level(&LevelMark::of(cluster));
     }
     let is_too_old = replicator.wait_for_unsupported_level().now_or_never().is_some();
-    if !is_too_old || world.keep_old_programs.load(Ordering::Relaxed) {
+    if !is_too_old || world.keep_old_releases.load(Ordering::Relaxed) {
         return true;
     }
     world.crash(machine, Crash::KeepAll);
-    machine.install(NEXT);
+    machine.install(NEXT_LEVEL);
     false
 }
 
 /// Makes a group that this machine leads adopt the next level, if the cluster is at a higher one.
 pub(super) async fn adopt_level(world: &World, replicator: &Replicator<SimTypes>, group: GroupId) {
     let levels = &world.directory.levels;
-    let (noted, allowed) = (levels.group(group), levels.cluster());
-    if noted >= allowed {
+    let (group_level, cluster_level) = (levels.group(group), levels.cluster());
+    if group_level >= cluster_level {
         return;
     }
     // Without a majority, the entry waits until there is one.
-    let taken_up = simulation::timeout(ADOPT_TIMEOUT, replicator.raise_level(group, allowed)).await;
-    if let Some(Ok(Some(level))) = taken_up {
+    let adopted = simulation::timeout(ADOPT_TIMEOUT, replicator.raise_level(group, cluster_level)).await;
+    if let Some(Ok(Some(level))) = adopted {
         levels.record_group_level(group, level);
     }
 }
 
 /// Restarts a machine with the other release, and returns the outcome.
-pub(super) async fn change_program(world: &Arc<World>, machine: &Machine) -> Result<&'static str, Violation> {
-    let is_newer = machine.knows() < NEXT;
+pub(super) async fn switch_release(world: &Arc<World>, machine: &Machine) -> Result<&'static str, Violation> {
+    let is_newer = machine.max_supported_level() < NEXT_LEVEL;
     world.crash(machine, nemesis::random_crash(world));
-    machine.install(if is_newer { NEXT } else { Level::MAX_SUPPORTED });
+    machine.install(if is_newer { NEXT_LEVEL } else { Level::MAX_SUPPORTED });
     disks::clear_faults(machine);
     world.start(machine).await?;
-    Ok(match (is_newer, machine.knows() < NEXT) {
+    Ok(match (is_newer, machine.max_supported_level() < NEXT_LEVEL) {
         (true, _) => "newer program",
         (false, true) => "older program",
         (false, false) => "older program refused",
@@ -180,18 +180,22 @@ pub(super) fn try_to_raise(world: &World) -> &'static str {
 
 /// Installs the newer release on every machine and requests its level. The machines are down afterwards.
 pub(super) fn upgrade(world: &World) {
-    for machine in world.machines.iter().filter(|machine| machine.knows() < NEXT) {
+    for machine in world
+        .machines
+        .iter()
+        .filter(|machine| machine.max_supported_level() < NEXT_LEVEL)
+    {
         world.crash(machine, Crash::KeepAll);
-        machine.install(NEXT);
+        machine.install(NEXT_LEVEL);
     }
-    world.directory.levels.rows().wanted = NEXT;
+    world.directory.levels.rows().target = NEXT_LEVEL;
 }
 
 /// Restarts machines that exited because their releases were too old, and retries a pending level raise.
 pub(super) async fn resume_upgrade(world: &Arc<World>) -> Result<(), Violation> {
     let levels = &world.directory.levels;
-    let wanted = levels.rows().wanted;
-    if levels.cluster() < wanted {
+    let target = levels.rows().target;
+    if levels.cluster() < target {
         // Some nodes may not have announced their level yet.
         let _ = levels.raise();
     }
@@ -207,7 +211,7 @@ pub(super) fn unsettled(world: &World) -> Option<Violation> {
     let rows = world.directory.levels.rows();
     let cluster = rows.cluster;
     let mut groups = rows.groups.iter().map(|(group, level)| (*group, *level));
-    if cluster < rows.wanted {
+    if cluster < rows.target {
         return Some(Violation::NotRaised(cluster));
     }
     if let Some((group, level)) = groups.find(|(_, level)| *level < cluster) {

@@ -9,19 +9,19 @@ pub mod client;
 pub mod clocks;
 pub mod directory;
 mod disks;
-pub mod forget;
 pub mod growth;
 pub mod hang;
 pub mod journal;
 pub mod level_rules;
 pub mod levels;
+pub mod lost_tail;
 pub mod nemesis;
 pub mod network;
 pub mod oracle;
 pub mod placement;
+mod redundancy;
 pub mod rules;
 pub mod seats;
-mod strength;
 pub mod unfit;
 pub mod world;
 
@@ -125,7 +125,7 @@ pub fn run_unfit_shelves(seed: u64, shape: Shape) -> Result<Report, Violation> {
 pub fn run(seed: u64, shape: Shape) -> Result<Report, Violation> {
     simulation::run(seed, async move {
         let world = Arc::new(world::World::new(seed, shape));
-        levels::assign_mixed_programs(&world);
+        levels::assign_mixed_releases(&world);
         world.start_all().await?;
         let load = client::start_with_lulls(&world);
         let faults = nemesis::inject_faults(&world, FAULT_DURATION).await?;

@@ -9,8 +9,8 @@ use shelf::{Crash, MemFaults};
 
 use super::client;
 use super::disks;
-use super::forget;
 use super::levels;
+use super::lost_tail;
 use super::oracle::Violation;
 use super::world::{Machine, World};
 use super::{HEAL_TIMEOUT, REPLICATION_TIMEOUT};
@@ -20,15 +20,15 @@ use super::{HEAL_TIMEOUT, REPLICATION_TIMEOUT};
 /// # Errors
 /// When a node fails to restart from its disks.
 pub async fn inject_faults(world: &Arc<World>, duration: Duration) -> Result<BTreeMap<&'static str, usize>, Violation> {
-    let end = simulation::elapsed() + duration;
+    let deadline = simulation::elapsed() + duration;
     let mut faults = BTreeMap::new();
     world.directory.allow_intact_moves(true);
-    while simulation::elapsed() < end {
+    while simulation::elapsed() < deadline {
         simulation::sleep(Duration::from_millis(200 + world.random(2_500))).await;
-        let may_forget = world.directory.is_fully_replicated() && world.machines.len() > 1;
-        if may_forget && world.random(12) == 0 {
+        let may_lose_synced_data = world.directory.is_fully_replicated() && world.machines.len() > 1;
+        if may_lose_synced_data && world.random(12) == 0 {
             // Repeat this fault only after all replicas that it destroyed have successors.
-            forget::lose_synced_data(world).await?;
+            lost_tail::lose_synced_data(world).await?;
             *faults.entry("forgotten tail").or_default() += 1;
         }
         *faults.entry(inject_random_fault(world).await?).or_default() += 1;
@@ -37,7 +37,7 @@ pub async fn inject_faults(world: &Arc<World>, duration: Duration) -> Result<BTr
     Ok(faults)
 }
 
-pub(super) fn set_on_all(world: &World, change: impl Fn(&mut MemFaults)) {
+pub(super) fn update_all_disk_faults(world: &World, change: impl Fn(&mut MemFaults)) {
     for (_, disk) in world.machines.iter().flat_map(|machine| &machine.disks) {
         let mut faults = disk.faults();
         change(&mut faults);
@@ -91,7 +91,7 @@ async fn inject_random_fault(world: &Arc<World>) -> Result<&'static str, Violati
         }
         8 if world.directory.drain(world, world.pick(&world.groups).group) => "drain",
         8..12 => disks::inject_fault(world, machine),
-        12 => levels::change_program(world, machine).await?,
+        12 => levels::switch_release(world, machine).await?,
         13 => levels::try_to_raise(world),
         _ => {
             let (_, disk) = world.pick(&machine.disks);
@@ -112,14 +112,18 @@ pub(crate) fn partition(world: &World, machine: &Machine) {
     if others.is_empty() {
         return;
     }
-    let (hears, speaks) = [(false, false), (true, false), (false, true)][usize::try_from(world.random(3)).unwrap_or(0)];
-    let alone = world.random(2) == 0;
-    let one = *world.pick(&others);
-    for other in others.into_iter().filter(|other| alone || other.id == one.id) {
-        if !speaks {
+    let (can_receive, can_send) =
+        [(false, false), (true, false), (false, true)][usize::try_from(world.random(3)).unwrap_or(0)];
+    let is_cut_from_all = world.random(2) == 0;
+    let peer = *world.pick(&others);
+    for other in others
+        .into_iter()
+        .filter(|other| is_cut_from_all || other.id == peer.id)
+    {
+        if !can_send {
             world.network.cut(machine.id, other.id);
         }
-        if !hears {
+        if !can_receive {
             world.network.cut(other.id, machine.id);
         }
     }
@@ -139,9 +143,9 @@ pub(crate) async fn restart_all(world: &Arc<World>) -> Result<(), Violation> {
 /// Describes the replicas that are being moved or were given up, and those that have stopped, with the reason.
 pub(super) fn describe_unsettled(world: &World) -> String {
     let stopped = world.statuses().into_iter().filter_map(|status| {
-        let why = status.stopped?;
+        let reason = status.stopped?;
         Some(format!(
-            "{} of group {} has stopped: {why}",
+            "{} of group {} has stopped: {reason}",
             status.replica, status.group
         ))
     });
@@ -160,24 +164,24 @@ pub(super) fn describe_unsettled(world: &World) -> String {
 /// When a group does not reach that state in time.
 pub async fn heal(world: &Arc<World>) -> Result<(), Violation> {
     world.network.heal();
-    set_on_all(world, |faults| *faults = MemFaults::default());
+    update_all_disk_faults(world, |faults| *faults = MemFaults::default());
     for machine in &world.machines {
         machine.skew(0);
     }
     restart_all(world).await?;
-    let end = simulation::elapsed() + REPLICATION_TIMEOUT;
+    let deadline = simulation::elapsed() + REPLICATION_TIMEOUT;
     loop {
         let unsettled = levels::unsettled(world);
         if unsettled.is_none() && world.directory.is_fully_replicated() {
             break;
         }
-        if simulation::elapsed() > end {
-            return Err(unsettled.unwrap_or_else(|| Violation::NotWhole(describe_unsettled(world))));
+        if simulation::elapsed() > deadline {
+            return Err(unsettled.unwrap_or_else(|| Violation::NotFullyReplicated(describe_unsettled(world))));
         }
         simulation::sleep(Duration::from_millis(100)).await;
         levels::resume_upgrade(world).await?;
     }
-    let end = simulation::elapsed() + HEAL_TIMEOUT;
+    let deadline = simulation::elapsed() + HEAL_TIMEOUT;
     for group in world.directory.open_groups() {
         for machine in &world.machines {
             let Some((_, replicator)) = machine.replicator() else {
@@ -190,7 +194,7 @@ pub async fn heal(world: &Arc<World>) -> Result<(), Violation> {
                         world.oracle.acknowledged(value, position);
                         break;
                     }
-                    Err(error) if simulation::elapsed() > end => {
+                    Err(error) if simulation::elapsed() > deadline => {
                         let what = format!("node {} says: {error}", machine.id);
                         return Err(Violation::NotHealed { group, what });
                     }

@@ -17,26 +17,26 @@ use replication::simulation::{self, SafetyRequest, SimTypes};
 use replication::{BoxFuture, Class, GroupClient, Handler, Replicator, Transport, TransportError};
 use tokio::sync::oneshot;
 
-use super::journal::NEXT;
+use super::journal::NEXT_LEVEL;
 
 /// A node that answers.
 #[derive(Clone)]
 struct ConnectedNode {
-    start: u64,
+    incarnation: u64,
     /// The highest level that the node's release supports.
-    knows: Level,
+    max_supported_level: Level,
     replicator: Replicator<SimTypes>,
 }
 
 struct State {
     rng: StdRng,
-    up: BTreeMap<NodeId, ConnectedNode>,
+    connected: BTreeMap<NodeId, ConnectedNode>,
     /// The blocked links, each in one direction.
-    cut: BTreeSet<(NodeId, NodeId)>,
+    cut_links: BTreeSet<(NodeId, NodeId)>,
     lost_percent: u32,
     delay_us_max: u64,
     /// Safety requests that never arrive at a node.
-    dropped_questions: BTreeSet<(NodeId, SafetyRequest)>,
+    dropped_requests: BTreeSet<(NodeId, SafetyRequest)>,
     /// Whether the network answers yes for every shelf when asked if it admits a level, without asking the shelf.
     admits_all: bool,
     /// Whether a frame's format depends on the level that the sender's release supports instead of on the group's level.
@@ -60,11 +60,11 @@ impl Network {
     pub fn new(seed: u64) -> Self {
         let state = State {
             rng: StdRng::seed_from_u64(seed),
-            up: BTreeMap::new(),
-            cut: BTreeSet::new(),
+            connected: BTreeMap::new(),
+            cut_links: BTreeSet::new(),
             lost_percent: 0,
             delay_us_max: HEALTHY_DELAY_US,
-            dropped_questions: BTreeSet::new(),
+            dropped_requests: BTreeSet::new(),
             admits_all: false,
             frames_ignore_group_level: false,
             calls: BTreeMap::new(),
@@ -79,47 +79,47 @@ impl Network {
     }
 
     /// Connects one incarnation of a node, with a release that supports levels up to `max_level`.
-    pub fn plug_in(&self, node: NodeId, start: u64, knows: Level, replicator: Replicator<SimTypes>) {
+    pub fn plug_in(&self, node: NodeId, incarnation: u64, max_level: Level, replicator: Replicator<SimTypes>) {
         let port = Port {
             network: self.clone(),
             from: node,
-            start,
+            incarnation,
         };
         replicator.connect(Arc::new(port));
-        let up = ConnectedNode {
-            start,
-            knows,
+        let connected_node = ConnectedNode {
+            incarnation,
+            max_supported_level: max_level,
             replicator,
         };
-        self.lock().up.insert(node, up);
+        self.lock().connected.insert(node, connected_node);
     }
 
     /// Disconnects a node.
     pub fn unplug(&self, node: NodeId) {
-        self.lock().up.remove(&node);
+        self.lock().connected.remove(&node);
     }
 
     /// Blocks traffic from one node to another.
     pub fn cut(&self, from: NodeId, to: NodeId) {
-        self.lock().cut.insert((from, to));
+        self.lock().cut_links.insert((from, to));
     }
 
     /// Whether a node can reach enough others to form a majority of `nodes`.
     #[must_use]
     pub fn reaches_majority(&self, node: NodeId, nodes: usize) -> bool {
         let state = self.lock();
-        let is_cut = |other| state.cut.contains(&(node, other)) || state.cut.contains(&(other, node));
-        2 * state.up.keys().filter(|other| !is_cut(**other)).count() > nodes
+        let is_cut = |other| state.cut_links.contains(&(node, other)) || state.cut_links.contains(&(other, node));
+        2 * state.connected.keys().filter(|other| !is_cut(**other)).count() > nodes
     }
 
     /// Stops delivering this safety request to a node, even on a healthy network.
-    pub fn silence(&self, node: NodeId, question: SafetyRequest) {
-        self.lock().dropped_questions.insert((node, question));
+    pub fn drop_requests(&self, node: NodeId, request: SafetyRequest) {
+        self.lock().dropped_requests.insert((node, request));
     }
 
     /// Delivers all safety requests again.
-    pub fn clear_silences(&self) {
-        self.lock().dropped_questions.clear();
+    pub fn stop_dropping_requests(&self) {
+        self.lock().dropped_requests.clear();
     }
 
     /// From now on, answers yes when a shelf is asked if it admits a level, without asking the shelf.
@@ -139,9 +139,8 @@ impl Network {
     }
 
     fn is_deliverable(&self, node: NodeId, request: &Bytes) -> bool {
-        let unheard = &self.lock().dropped_questions;
-        unheard.is_empty()
-            || simulation::safety_request(request).is_none_or(|question| !unheard.contains(&(node, question)))
+        let dropped = &self.lock().dropped_requests;
+        dropped.is_empty() || simulation::safety_request(request).is_none_or(|kind| !dropped.contains(&(node, kind)))
     }
 
     /// Drops a share of the frames, and delays the rest by up to `delay`.
@@ -154,7 +153,7 @@ impl Network {
     /// Heals the network.
     pub fn heal(&self) {
         let mut state = self.lock();
-        state.cut.clear();
+        state.cut_links.clear();
         state.lost_percent = 0;
         state.delay_us_max = HEALTHY_DELAY_US;
     }
@@ -166,24 +165,29 @@ impl Network {
     }
 
     /// Whether a frame sent now is lost.
-    fn loses(&self, from: NodeId, to: NodeId) -> bool {
+    fn drops_frame(&self, from: NodeId, to: NodeId) -> bool {
         let mut state = self.lock();
         let percent = state.lost_percent;
-        state.cut.contains(&(from, to)) || state.rng.random_range(0..100) < percent
+        state.cut_links.contains(&(from, to)) || state.rng.random_range(0..100) < percent
     }
 
     fn node(&self, node: NodeId) -> Option<ConnectedNode> {
-        self.lock().up.get(&node).cloned()
+        self.lock().connected.get(&node).cloned()
     }
 
-    fn is_up(&self, node: NodeId, start: u64) -> bool {
-        self.lock().up.get(&node).is_some_and(|up| up.start == start)
+    fn is_up(&self, node: NodeId, incarnation: u64) -> bool {
+        self.lock()
+            .connected
+            .get(&node)
+            .is_some_and(|up| up.incarnation == incarnation)
     }
 
     /// Whether a node sends a request in the [`NEXT_LEVEL`] format.
-    fn has_next_form(&self, from: &ConnectedNode, request: &Bytes) -> bool {
-        let group = (from.knows >= NEXT).then(|| simulation::group(request)).flatten();
-        group.is_some_and(|group| from.replicator.level(group) >= NEXT || self.lock().frames_ignore_group_level)
+    fn uses_next_format(&self, from: &ConnectedNode, request: &Bytes) -> bool {
+        let group = (from.max_supported_level >= NEXT_LEVEL)
+            .then(|| simulation::group(request))
+            .flatten();
+        group.is_some_and(|group| from.replicator.level(group) >= NEXT_LEVEL || self.lock().frames_ignore_group_level)
     }
 
     /// Whether the network answers this request itself.
@@ -196,41 +200,49 @@ impl Network {
 struct Port {
     network: Network,
     from: NodeId,
-    start: u64,
+    incarnation: u64,
 }
 
 impl Port {
-    async fn deliver(&self, to: NodeId, request: Bytes, replied: oneshot::Sender<Bytes>) -> Result<(), TransportError> {
+    async fn deliver(
+        &self,
+        to: NodeId,
+        request: Bytes,
+        reply_sender: oneshot::Sender<Bytes>,
+    ) -> Result<(), TransportError> {
         let network = self.network.clone();
-        let Some(sender) = network.node(self.from).filter(|sender| sender.start == self.start) else {
+        let Some(sender) = network
+            .node(self.from)
+            .filter(|sender| sender.incarnation == self.incarnation)
+        else {
             return Err(TransportError::Unreachable(to));
         };
         if network.admits(&request) {
             // The caller may have given up.
-            let _ = replied.send(simulation::admitted());
+            let _ = reply_sender.send(simulation::admitted());
             return Ok(());
         }
-        if network.loses(self.from, to) || !network.is_deliverable(to, &request) {
+        if network.drops_frame(self.from, to) || !network.is_deliverable(to, &request) {
             return Ok(());
         }
-        let has_next_form = network.has_next_form(&sender, &request);
+        let uses_next_format = network.uses_next_format(&sender, &request);
         drop(sender);
         simulation::sleep(network.delay()).await;
         let Some(receiver) = network.node(to) else {
             return Err(TransportError::Unreachable(to));
         };
-        let request = match has_next_form && receiver.knows < NEXT {
+        let request = match uses_next_format && receiver.max_supported_level < NEXT_LEVEL {
             true => simulation::with_newer_version(&request),
             false => request,
         };
-        let (from, start) = (self.from, receiver.start);
+        let (from, start) = (self.from, receiver.incarnation);
         // A delivered request is processed whether or not the caller still waits.
         simulation::spawn(async move {
             let reply = receiver.replicator.handle(from, request).await;
-            if network.is_up(to, start) && !network.loses(to, from) {
+            if network.is_up(to, start) && !network.drops_frame(to, from) {
                 simulation::sleep(network.delay()).await;
                 // The caller may have given up.
-                let _ = replied.send(reply);
+                let _ = reply_sender.send(reply);
             }
         });
         Ok(())
@@ -243,27 +255,27 @@ impl Transport for Port {
         to: NodeId,
         class: Class,
         request: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
         *self.network.lock().calls.entry(class).or_default() += 1;
         Box::pin(async move {
-            let (replied, mut reply) = oneshot::channel();
-            let late = || TransportError::NoReply(to, "no reply in time".to_owned());
+            let (reply_sender, mut reply) = oneshot::channel();
+            let timed_out = || TransportError::NoReply(to, "no reply in time".to_owned());
             let start = simulation::elapsed();
-            match simulation::timeout(within, self.deliver(to, request, replied)).await {
-                None => return Err(late()),
+            match simulation::timeout(timeout, self.deliver(to, request, reply_sender)).await {
+                None => return Err(timed_out()),
                 Some(delivered) => delivered?,
             }
-            let left = within.saturating_sub(simulation::elapsed().saturating_sub(start));
-            match simulation::timeout(left, &mut reply).await {
-                Some(Ok(reply)) if self.network.is_up(self.from, self.start) => Ok(reply),
+            let remaining = timeout.saturating_sub(simulation::elapsed().saturating_sub(start));
+            match simulation::timeout(remaining, &mut reply).await {
+                Some(Ok(reply)) if self.network.is_up(self.from, self.incarnation) => Ok(reply),
                 // The frame was lost, which the caller sees as a timeout.
                 Some(Err(_)) => {
-                    let left = within.saturating_sub(simulation::elapsed().saturating_sub(start));
-                    simulation::sleep(left).await;
-                    Err(late())
+                    let remaining = timeout.saturating_sub(simulation::elapsed().saturating_sub(start));
+                    simulation::sleep(remaining).await;
+                    Err(timed_out())
                 }
-                Some(Ok(_)) | None => Err(late()),
+                Some(Ok(_)) | None => Err(timed_out()),
             }
         })
     }

@@ -70,7 +70,7 @@ pub enum Violation {
     },
     /// Two nodes hold different lists.
     #[error("group {group} key {key}: replicas differ")]
-    Differ {
+    ListsDiffer {
         /// The group.
         group: GroupId,
         /// The key.
@@ -78,7 +78,7 @@ pub enum Violation {
     },
     /// A replica's state differed from that of its group's majority at the same entry.
     #[error("replica {replica} of group {group} had another state than the others")]
-    Odd {
+    Diverged {
         /// The group.
         group: GroupId,
         /// The replica.
@@ -104,10 +104,10 @@ pub enum Violation {
     },
     /// A damaged blob was not repaired after a good copy was fetched from another replica.
     #[error("a damaged blob was read, fetched, and not repaired")]
-    NotMended,
+    NotRepaired,
     /// A group waits for a disk that it does not need.
     #[error("group {group} is held up by one disk: {what}")]
-    HeldUp {
+    BlockedByDisk {
         /// The group.
         group: GroupId,
         /// The last result seen from the group.
@@ -123,7 +123,7 @@ pub enum Violation {
     },
     /// A group does not regain all its replicas although all faults have ended.
     #[error("a group lacks a replica, and gets none: {0}")]
-    NotWhole(String),
+    NotFullyReplicated(String),
     /// A group has voters that it should never have, or does not get those that it should.
     #[error("seats: {0}")]
     Seats(String),
@@ -140,7 +140,7 @@ pub enum Violation {
     Unfinished(String),
     /// A replica that lost acknowledged entries continued undetected.
     #[error("replica {replica} came back with entry {now} after it had acknowledged {before}, and nobody noticed")]
-    NotNoticed {
+    LossUndetected {
         /// The replica.
         replica: ReplicaId,
         /// The last entry that the replica had acknowledged.
@@ -164,7 +164,7 @@ pub enum Violation {
     },
     /// A group changes its leader although no replica is fit to lead it.
     #[error("group {group} changes its leader although none is better than another")]
-    LeaderWanders {
+    NeedlessLeaderChange {
         /// The group.
         group: GroupId,
     },
@@ -201,13 +201,13 @@ struct AppendRecord {
     group: GroupId,
     key: u8,
     with_blob: bool,
-    fate: AppendOutcome,
+    outcome: AppendOutcome,
 }
 
 #[derive(Default)]
 struct State {
-    begun: Vec<AppendRecord>,
-    longest: HashMap<(GroupId, u8), Vec<Item>>,
+    appends: Vec<AppendRecord>,
+    longest_lists: HashMap<(GroupId, u8), Vec<Item>>,
     reads: usize,
     violation: Option<Violation>,
 }
@@ -232,48 +232,48 @@ impl Oracle {
     pub(super) fn allow_diverged_replicas(&self) {
         self.lock()
             .violation
-            .take_if(|violation| matches!(violation, Violation::Odd { .. }));
+            .take_if(|violation| matches!(violation, Violation::Diverged { .. }));
     }
 
     /// Returns a new value, whose outcome is not known yet.
     pub fn begin(&self, group: GroupId, key: u8, with_blob: bool) -> u64 {
         let mut state = self.lock();
-        let fate = AppendOutcome::Unknown;
-        state.begun.push(AppendRecord {
+        let outcome = AppendOutcome::Unknown;
+        state.appends.push(AppendRecord {
             group,
             key,
             with_blob,
-            fate,
+            outcome,
         });
-        state.begun.len() as u64
+        state.appends.len() as u64
     }
 
-    fn set(&self, value: u64, fate: AppendOutcome) {
-        let at = usize::try_from(value).expect("fits") - 1;
-        self.lock().begun[at].fate = fate;
+    fn set_outcome(&self, value: u64, outcome: AppendOutcome) {
+        let index = usize::try_from(value).expect("fits") - 1;
+        self.lock().appends[index].outcome = outcome;
     }
 
     /// Records that a value was acknowledged at `position`, counted from 1.
     pub fn acknowledged(&self, value: u64, position: u64) {
-        self.set(value, AppendOutcome::Acknowledged(position));
+        self.set_outcome(value, AppendOutcome::Acknowledged(position));
     }
 
     /// Records that a value was not appended and never will be.
     pub fn not_done(&self, value: u64) {
-        self.set(value, AppendOutcome::NotDone);
+        self.set_outcome(value, AppendOutcome::NotDone);
     }
 
     /// Records that the client got no answer.
     pub fn unknown(&self, value: u64) {
-        self.set(value, AppendOutcome::Unknown);
+        self.set_outcome(value, AppendOutcome::Unknown);
     }
 
     /// Returns the values that a read which begins now must show.
     pub fn promised(&self, group: GroupId, key: u8) -> BTreeSet<u64> {
         let state = self.lock();
-        let values = (1..).zip(&state.begun);
-        let promised = values.filter(|(_, begun)| {
-            begun.group == group && begun.key == key && matches!(begun.fate, AppendOutcome::Acknowledged(_))
+        let values = (1..).zip(&state.appends);
+        let promised = values.filter(|(_, append)| {
+            append.group == group && append.key == key && matches!(append.outcome, AppendOutcome::Acknowledged(_))
         });
         promised.map(|(value, _)| value).collect()
     }
@@ -284,7 +284,7 @@ impl Oracle {
         state.reads += 1;
         let shown: BTreeSet<_> = items.iter().map(|item| item.value).collect();
         let what = if promised.is_subset(&shown) {
-            let longest = state.longest.entry((group, key)).or_default();
+            let longest = state.longest_lists.entry((group, key)).or_default();
             let common = longest.len().min(items.len());
             let agrees = longest[..common] == items[..common];
             if longest.len() < items.len() {
@@ -313,31 +313,31 @@ impl Oracle {
                     what,
                 })
             };
-            let at = usize::try_from(value).expect("fits").wrapping_sub(1);
-            let Some(begun) = state
-                .begun
-                .get(at)
-                .filter(|begun| begun.group == group && begun.key == key)
+            let index = usize::try_from(value).expect("fits").wrapping_sub(1);
+            let Some(append) = state
+                .appends
+                .get(index)
+                .filter(|append| append.group == group && append.key == key)
             else {
                 return extra("though nobody put it there");
             };
-            if begun.fate == AppendOutcome::NotDone {
+            if append.outcome == AppendOutcome::NotDone {
                 return extra("though it was said not to be done");
             }
-            if begun.with_blob != (item.blob != 0) {
+            if append.with_blob != (item.blob != 0) {
                 return extra("with its blob missing, or with one too many");
             }
             if !seen.insert(value) {
                 return extra("twice");
             }
         }
-        for (value, begun) in (1..).zip(&state.begun) {
-            if let AppendOutcome::Acknowledged(position) = begun.fate
-                && begun.group == group
-                && begun.key == key
+        for (value, append) in (1..).zip(&state.appends) {
+            if let AppendOutcome::Acknowledged(position) = append.outcome
+                && append.group == group
+                && append.key == key
             {
-                let at = usize::try_from(position).expect("fits").wrapping_sub(1);
-                if items.get(at).is_none_or(|item| item.value != value) {
+                let index = usize::try_from(position).expect("fits").wrapping_sub(1);
+                if items.get(index).is_none_or(|item| item.value != value) {
                     return Err(Violation::Lost {
                         group,
                         key,
@@ -352,12 +352,14 @@ impl Oracle {
 
     fn report(&self) -> Report {
         let state = self.lock();
-        let count = |wanted: fn(&AppendOutcome) -> bool| state.begun.iter().filter(|begun| wanted(&begun.fate)).count();
+        let count = |predicate: fn(&AppendOutcome) -> bool| {
+            state.appends.iter().filter(|append| predicate(&append.outcome)).count()
+        };
         Report {
             successions: 0,
-            acknowledged: count(|fate| matches!(fate, AppendOutcome::Acknowledged(_))),
-            not_done: count(|fate| *fate == AppendOutcome::NotDone),
-            unknown: count(|fate| *fate == AppendOutcome::Unknown),
+            acknowledged: count(|outcome| matches!(outcome, AppendOutcome::Acknowledged(_))),
+            not_done: count(|outcome| *outcome == AppendOutcome::NotDone),
+            unknown: count(|outcome| *outcome == AppendOutcome::Unknown),
             reads: state.reads,
             faults: BTreeMap::new(),
             level: Level::FIRST,
@@ -400,11 +402,11 @@ pub async fn scan(world: &Arc<World>) -> Result<Report, Violation> {
 
 /// Checks that all replicas of a group have the same state at the same entry.
 pub(super) async fn check_states(world: &World, group: GroupId) -> Result<(), Violation> {
-    world.network.clear_silences();
+    world.network.stop_dropping_requests();
     // One of the replicas may still be waiting for a snapshot.
-    let end = simulation::elapsed() + REPLICATION_TIMEOUT;
+    let deadline = simulation::elapsed() + REPLICATION_TIMEOUT;
     let mut what = "its replicas are not compared".to_owned();
-    while simulation::elapsed() < end {
+    while simulation::elapsed() < deadline {
         for (_, replicator) in world.machines.iter().filter_map(Machine::replicator) {
             let Ok(Some(comparison)) = replicator.compare(group).await else {
                 continue;
@@ -434,7 +436,7 @@ async fn check_blobs_repaired(world: &Arc<World>, lists: &[(GroupId, Vec<Item>)]
             return Ok(());
         }
     }
-    Err(Violation::NotMended)
+    Err(Violation::NotRepaired)
 }
 
 async fn lists_at_all_nodes(world: &Arc<World>, group: GroupId, key: u8) -> Result<Vec<Item>, Violation> {
@@ -454,7 +456,7 @@ async fn lists_at_all_nodes(world: &Arc<World>, group: GroupId, key: u8) -> Resu
         let answer = answer.map_err(|error| not_healed(error.to_string()))?;
         let items = world.journal(machine).items(&answer.reply);
         if first.get_or_insert_with(|| items.clone()) != &items {
-            return Err(Violation::Differ { group, key });
+            return Err(Violation::ListsDiffer { group, key });
         }
     }
     Ok(first.unwrap_or_default())
@@ -473,7 +475,7 @@ pub async fn check_log_times(world: &Arc<World>) -> Result<(), Violation> {
         };
         let token = replicator.read_index(group, HEAL_TIMEOUT).await;
         let token = token.map_err(|error| not_healed(error.to_string()))?;
-        let request = Bytes::from_static(&[journal::LOG_TIME]);
+        let request = Bytes::from_static(&[journal::LOG_TIME_KEY]);
         let answer = replicator.query(group, token, request, HEAL_TIMEOUT).await;
         let answer = answer.map_err(|error| not_healed(error.to_string()))?.reply;
         let log_time = answer.iter().fold(0_i64, |number, byte| number << 8 | i64::from(*byte));
@@ -491,7 +493,7 @@ async fn check_blobs(world: &Arc<World>, group: GroupId, items: &[Item]) -> Resu
             group,
             index: LogIndex(item.blob),
         };
-        let wrong = |what: String| Violation::Blob {
+        let violation = |what: String| Violation::Blob {
             blob,
             value: item.value,
             what,
@@ -501,9 +503,9 @@ async fn check_blobs(world: &Arc<World>, group: GroupId, items: &[Item]) -> Resu
                 continue;
             };
             let read = replicator.read_blob(blob, Duration::from_secs(10)).await;
-            let (_, bytes) = read.map_err(|error| wrong(error.to_string()))?;
+            let (_, bytes) = read.map_err(|error| violation(error.to_string()))?;
             if bytes != client::body(item.value) {
-                return Err(wrong("other bytes".to_owned()));
+                return Err(violation("other bytes".to_owned()));
             }
         }
     }

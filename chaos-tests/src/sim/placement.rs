@@ -30,32 +30,34 @@ const POLL_INTERVAL: Duration = Duration::from_millis(300);
 const COMPARED_ONE_IN: u64 = 30;
 
 /// How long a shelf may be absent before its replicas are rebuilt elsewhere. It is short enough for that to happen in many runs.
-const REPLACE_AFTER: Duration = Duration::from_secs(8);
+const REPLACE_DELAY: Duration = Duration::from_secs(8);
 
 /// Runs the planners of the machine that has `health`, and applies their decisions.
 fn decide(directory: &Directory, (planner, seat_planner): &mut (Planner, SeatPlanner), health: &Health) {
     let (rows, now) = (directory.rows(), simulation::elapsed());
     let topology = &rows.topology;
-    let situation = PlannerInput {
-        sites: &rows.spots,
+    let input = PlannerInput {
+        sites: &rows.sites,
         groups: &rows.groups,
-        shelves: health.conditions(&rows.spots, |shelf| topology.drain(shelf)),
+        shelves: health.conditions(&rows.sites, |shelf| topology.drain(shelf)),
     };
     planner.set_rebalance(topology.rebalance.unwrap_or_default(), now);
     seat_planner.set_long_unavailable(planner.long_unavailable_shelves(now));
-    let steps = seat_planner.plan(&situation, &topology.seats, topology.cluster.next_group, now, wall_ms());
-    let mut decisions = planner.plan(&situation, now, wall_ms());
+    let steps = seat_planner.plan(&input, &topology.seats, topology.cluster.next_group, now, wall_ms());
+    let mut decisions = planner.plan(&input, now, wall_ms());
     for (group, step) in steps {
-        decisions.moves.retain(|found| found.from.group != group);
+        decisions.moves.retain(|planned_move| planned_move.from.group != group);
         if step == SeatStep::Discard {
             directory.levels.forget(group);
         }
         directory.must_apply(ChangeSeats { group, step });
     }
-    if !directory.moves_intact.load(Ordering::Relaxed) {
-        decisions.moves.retain(|found| found.reason == MoveReason::Lost);
+    if !directory.moves_intact_replicas.load(Ordering::Relaxed) {
+        decisions
+            .moves
+            .retain(|planned_move| planned_move.reason == MoveReason::Lost);
     } else if let Some(steer) = decisions.rebalance_command {
-        directory.must_apply(SteerRebalance { steer });
+        directory.must_apply(SteerRebalance { command: steer });
     }
     for (row, _) in decisions.abandoned {
         // A seat step may have dropped the replica already.
@@ -75,17 +77,17 @@ pub(super) async fn plan(world: Weak<World>) {
         simulation::sleep(POLL_INTERVAL).await;
         let Some(world) = world.upgrade() else { return };
         let (nodes, now) = (world.directory.rows().nodes.clone(), simulation::elapsed());
-        let new = || (Planner::new(REPLACE_AFTER, now), SeatPlanner::default());
+        let new = || (Planner::new(REPLACE_DELAY, now), SeatPlanner::default());
         planners.resize_with(world.machines.len(), new);
-        let mut is_led = false;
+        let mut has_leader = false;
         for (machine, planner) in world.machines.iter().zip(&mut planners) {
             let health = machine.replicator().map(|(_, replicator)| {
                 replicator.set_nodes(nodes.clone());
                 replicator.health()
             });
             match health {
-                Some(health) if !is_led && health.dead.intersection(&nodes).count() * 2 < nodes.len() => {
-                    is_led = true;
+                Some(health) if !has_leader && health.dead.intersection(&nodes).count() * 2 < nodes.len() => {
+                    has_leader = true;
                     decide(&world.directory, planner, &health);
                 }
                 _ => planner.0.reset_timers(now),
@@ -100,7 +102,7 @@ pub(super) async fn run_placement(world: Weak<World>, number: usize) {
         simulation::sleep(POLL_INTERVAL).await;
         let Some(world) = world.upgrade() else { return };
         let machine = &world.machines[number];
-        world.follow_shelves(machine);
+        world.sync_shelves_with_directory(machine);
         if let Some(running) = machine.running() {
             place_on_machine(&world, machine, &running).await;
         }
@@ -111,12 +113,12 @@ async fn place_on_machine(world: &Arc<World>, machine: &Machine, running: &Runni
     if !levels::announce(world, machine, running) {
         return;
     }
-    let (journal, takes) = (world.journal(machine), world.max_accepted_level(machine));
-    let (replicator, said) = (&running.replicator, world.directory.rows());
-    let (rows, groups, topology) = (&said.replicas, &said.groups, &said.topology);
+    let (journal, max_level) = (world.journal(machine), world.max_accepted_level(machine));
+    let (replicator, snapshot) = (&running.replicator, world.directory.rows());
+    let (rows, groups, topology) = (&snapshot.replicas, &snapshot.groups, &snapshot.topology);
     // A release that is too old has not yet learned of levels that it does not support.
-    let level = |group| world.directory.levels.group(group).min(takes);
-    let (forming, gone) = (&topology.seats.forming, &topology.gone);
+    let level = |group| world.directory.levels.group(group).min(max_level);
+    let (forming, gone) = (&topology.seats.forming, &topology.deleted_replicas);
     let open = groups.iter().filter(|(group, _)| !forming.contains(group));
     let plans = open.map(|(group, rows)| group_plan(rows, *group, level(*group)));
     replicator.set_placement(plans.collect(), topology.given_up());
@@ -149,10 +151,10 @@ async fn place_on_machine(world: &Arc<World>, machine: &Machine, running: &Runni
             let _ = perform_step(world, step, replicator, shelf, place, journal).await;
         }
     }
-    let mending = groups
+    let repairs = groups
         .iter()
         .map(|(group, rows)| repair_group(world, rows, *group, replicator));
-    futures::future::join_all(mending).await;
+    futures::future::join_all(repairs).await;
 }
 
 async fn repair_group(world: &World, rows: &[Assignment], group: GroupId, replicator: &Replicator<SimTypes>) {
@@ -182,13 +184,16 @@ async fn repair_group(world: &World, rows: &[Assignment], group: GroupId, replic
             world.directory.advance(row.replica, Stage::Member);
         }
         if world.random(COMPARED_ONE_IN) == 0
-            && world.compares.load(Ordering::Relaxed)
+            && world.compares_replicas.load(Ordering::Relaxed)
             && let Ok(Some(comparison)) = replicator.compare(group).await
         {
-            for (odd, _) in comparison.divergent_replicas().unwrap_or_default() {
-                world.oracle.record_violation(Violation::Odd { group, replica: odd });
+            for (diverged, _) in comparison.divergent_replicas().unwrap_or_default() {
+                world.oracle.record_violation(Violation::Diverged {
+                    group,
+                    replica: diverged,
+                });
                 // The run has failed, whether or not the group can spare this replica.
-                let _ = world.directory.give_up([odd]);
+                let _ = world.directory.give_up([diverged]);
             }
         }
     }

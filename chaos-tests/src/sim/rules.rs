@@ -13,7 +13,7 @@ use shelf::{Column, Crash};
 
 use super::oracle::{self, Violation};
 use super::world::World;
-use super::{Report, Shape, client, forget, nemesis, unfit};
+use super::{Report, Shape, client, lost_tail, nemesis, unfit};
 
 /// How long clients write in each part, in virtual time.
 const LOAD_DURATION: Duration = Duration::from_secs(3);
@@ -78,7 +78,7 @@ pub(super) async fn write_for_a_while(world: &Arc<World>) {
 
 /// All nodes lose what is not on their disks.
 async fn cut_power(world: &Arc<World>, is_in_force: bool) -> Result<(), Violation> {
-    nemesis::set_on_all(world, |faults| faults.lie_about_syncs = !is_in_force);
+    nemesis::update_all_disk_faults(world, |faults| faults.lie_about_syncs = !is_in_force);
     write_for_a_while(world).await;
     for machine in &world.machines {
         world.crash(machine, Crash::LoseUnsynced);
@@ -90,12 +90,12 @@ async fn cut_power(world: &Arc<World>, is_in_force: bool) -> Result<(), Violatio
 async fn lose_log_tails_repeatedly(world: &Arc<World>, is_in_force: bool) -> Result<(), Violation> {
     if !is_in_force {
         for machine in &world.machines {
-            world.network.silence(machine.id, SafetyRequest::Seen);
+            world.network.drop_requests(machine.id, SafetyRequest::Seen);
         }
     }
     let load = client::start(world);
     for _ in 0..DATA_LOSS_ROUNDS {
-        forget::lose_synced_data(world).await?;
+        lost_tail::lose_synced_data(world).await?;
         simulation::sleep(LOAD_DURATION).await;
         nemesis::heal(world).await?;
     }
@@ -124,22 +124,22 @@ async fn corrupt_bodies(world: &Arc<World>, is_in_force: bool) -> Result<(), Vio
 /// Replaces a disk with an empty one, after one node missed entries that were acknowledged with that disk, and after the nodes
 /// that had seen them were restarted. Without the rule, the disk's replicas come back under their old ids.
 async fn lose_a_disk(world: &Arc<World>, is_in_force: bool) -> Result<(), Violation> {
-    let [knows, misses, loses] = &world.machines[..] else {
+    let [up_to_date, lagging, wiped] = &world.machines[..] else {
         unreachable!("three machines");
     };
-    forget::cut_off(world, misses);
+    lost_tail::cut_off(world, lagging);
     write_for_a_while(world).await;
-    world.crash(loses, Crash::KeepAll);
-    for machine in [knows, misses] {
+    world.crash(wiped, Crash::KeepAll);
+    for machine in [up_to_date, lagging] {
         world.crash(machine, Crash::KeepAll);
     }
     world.network.heal();
-    let (shelf, disk) = &loses.disks[0];
+    let (shelf, disk) = &wiped.disks[0];
     disk.wipe();
     if !is_in_force {
         world.make_replicas(*shelf, disk)?;
     }
-    forget::cut_off(world, knows);
+    lost_tail::cut_off(world, up_to_date);
     nemesis::restart_all(world).await?;
     simulation::sleep(COMPARISON_WAIT).await;
     Ok(())
@@ -148,32 +148,32 @@ async fn lose_a_disk(world: &Arc<World>, is_in_force: bool) -> Result<(), Violat
 /// Silently changes the on-disk state of one replica of each group. Later another disk is lost, and its groups are rebuilt.
 /// Without the rule, the third replica does not answer in the comparison.
 async fn rebuild_with_diverged_replica(world: &Arc<World>, is_in_force: bool) -> Result<(), Violation> {
-    let [odd, right, loses] = &world.machines[..] else {
+    let [diverged, correct, wiped] = &world.machines[..] else {
         unreachable!("three machines");
     };
     write_for_a_while(world).await;
     if !is_in_force {
         // The diverged replica is not asked by any other node either.
-        for machine in [right, odd] {
-            world.network.silence(machine.id, SafetyRequest::Digest);
+        for machine in [correct, diverged] {
+            world.network.drop_requests(machine.id, SafetyRequest::Digest);
         }
     }
-    world.crash(odd, Crash::KeepAll);
-    let (_, disk) = &odd.disks[0];
+    world.crash(diverged, Crash::KeepAll);
+    let (_, disk) = &diverged.disks[0];
     let is_list = |key: &&Vec<u8>| key.len() == 14 && key[12] == b'j';
     for key in disk.keys(Column::State).iter().filter(is_list) {
         disk.alter(Column::State, key, |list| drop(list.drain(..16)));
     }
-    world.start(odd).await?;
+    world.start(diverged).await?;
     simulation::sleep(COMPARISON_WAIT).await;
     // From here on the diverged replica leads, if it still exists.
-    for machine in [right, loses] {
+    for machine in [correct, wiped] {
         unfit::set_unfit(machine, machine.disks.iter().map(|(shelf, _)| *shelf).collect());
     }
     simulation::sleep(LOAD_DURATION).await;
-    world.crash(loses, Crash::KeepAll);
-    loses.disks[0].1.wipe();
-    world.start(loses).await?;
+    world.crash(wiped, Crash::KeepAll);
+    wiped.disks[0].1.wipe();
+    world.start(wiped).await?;
     simulation::sleep(COMPARISON_WAIT).await;
     world.oracle.allow_diverged_replicas();
     Ok(())

@@ -11,7 +11,7 @@ use placement::{Assignment, SeatGoal, Stage, voter_count, wanted_members};
 use replication::{ReplicaStatus, simulation};
 
 use super::world::{Machine, World};
-use super::{Report, Shape, Violation, client, forget, nemesis, oracle};
+use super::{Report, Shape, Violation, client, lost_tail, nemesis, oracle};
 
 /// The steps at which faults are injected.
 pub const MOMENTS: [&str; 8] = [
@@ -76,12 +76,12 @@ async fn resize(
     to: usize,
     faults: &mut BTreeMap<&'static str, usize>,
 ) -> Result<(), Violation> {
-    let mut waiting: BTreeSet<_> = MOMENTS.into_iter().filter(|_| world.random(3) > 0).collect();
-    let (end, mut mended_at) = (simulation::elapsed() + RESIZE_TIMEOUT, None);
+    let mut untested_moments: BTreeSet<_> = MOMENTS.into_iter().filter(|_| world.random(3) > 0).collect();
+    let (deadline, mut heal_at) = (simulation::elapsed() + RESIZE_TIMEOUT, None);
     set_target_voters(world, to);
-    while simulation::elapsed() < end {
+    while simulation::elapsed() < deadline {
         simulation::sleep(POLL_INTERVAL).await;
-        if mended_at.take_if(|at| simulation::elapsed() >= *at).is_some() {
+        if heal_at.take_if(|at| simulation::elapsed() >= *at).is_some() {
             world.network.heal();
             set_target_voters(world, to);
             nemesis::restart_all(world).await?;
@@ -101,15 +101,15 @@ async fn resize(
             let wanted = wanted_members(rows, group);
             is_reached &= (wanted.len(), voter_count(rows, group)) == (to, to)
                 && leader.is_some_and(|leader| voter_counts(leader) == [to; 2] && leader.members.len() == to);
-            if let Some(moment) = moment(rows, leader).filter(|moment| waiting.remove(moment)) {
+            if let Some(moment) = current_moment(rows, leader).filter(|moment| untested_moments.remove(moment)) {
                 let fault = inject_fault(world, rows, leader, from).await;
-                for what in [moment, fault] {
-                    *faults.entry(what).or_default() += 1;
+                for label in [moment, fault] {
+                    *faults.entry(label).or_default() += 1;
                 }
-                mended_at = Some(simulation::elapsed() + Duration::from_millis(world.random(3_000)));
+                heal_at = Some(simulation::elapsed() + Duration::from_millis(world.random(3_000)));
             }
         }
-        if is_reached && mended_at.is_none() {
+        if is_reached && heal_at.is_none() {
             return Ok(());
         }
     }
@@ -139,20 +139,20 @@ fn check_voters(status: &ReplicaStatus) -> Result<(), Violation> {
 }
 
 /// Returns the step of a resize that a group has reached.
-fn moment(rows: &[Assignment], leader: Option<&ReplicaStatus>) -> Option<&'static str> {
+fn current_moment(rows: &[Assignment], leader: Option<&ReplicaStatus>) -> Option<&'static str> {
     let [
-        founding,
+        bootstrapping,
         planned,
         joining,
         learner,
         marked,
         joint,
         unreported,
-        called_off,
+        cancelled,
     ] = MOMENTS;
     if let Some(change) = rows.iter().find_map(|row| row.vote_change) {
         return Some(match leader.map(voter_counts) {
-            _ if change.is_cancelled => called_off,
+            _ if change.is_cancelled => cancelled,
             Some([old, new]) if old != new => joint,
             Some([now, _]) if now != voter_count(rows, rows[0].group) => unreported,
             _ => marked,
@@ -160,7 +160,7 @@ fn moment(rows: &[Assignment], leader: Option<&ReplicaStatus>) -> Option<&'stati
     }
     let mut live = rows.iter().filter(|row| !row.retired);
     live.find_map(|row| match (row.votes, row.stage) {
-        (true, stage) => (stage == Stage::Joining && row.is_on_new_seat()).then_some(founding),
+        (true, stage) => (stage == Stage::Joining && row.is_on_new_seat()).then_some(bootstrapping),
         (false, Stage::Planned) => Some(planned),
         (false, Stage::Joining) => Some(joining),
         (false, Stage::Member) => Some(learner),
@@ -183,7 +183,7 @@ async fn inject_fault(
     match world.random(6) {
         0 | 1 if destroy_replica(world, machine, victim).await => "lost replica",
         2 => {
-            forget::cut_off(world, machine);
+            lost_tail::cut_off(world, machine);
             "partition"
         }
         3 => {

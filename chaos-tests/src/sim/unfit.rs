@@ -24,16 +24,22 @@ type Leaders = BTreeMap<GroupId, (ReplicaId, ShelfId, u64)>;
 /// # Errors
 /// When an unfit shelf leads although a fit one could, or leadership moves among unfit ones.
 pub async fn mark_each_then_all_unfit(world: &Arc<World>) -> Result<BTreeMap<&'static str, usize>, Violation> {
-    let mut moved = 0;
+    let mut moved_groups = 0;
     for machine in &world.machines {
         for (shelf, _) in &machine.disks {
-            let led_before = leaders(world).values().filter(|(_, at, _)| at == shelf).count();
+            let led_before = leaders(world)
+                .values()
+                .filter(|(_, leader_shelf, _)| leader_shelf == shelf)
+                .count();
             set_unfit(machine, vec![*shelf]);
             simulation::sleep(HANDOVER_TIMEOUT).await;
-            if let Some((group, _)) = leaders(world).into_iter().find(|(_, (_, at, _))| at == shelf) {
+            if let Some((group, _)) = leaders(world)
+                .into_iter()
+                .find(|(_, (_, leader_shelf, _))| leader_shelf == shelf)
+            {
                 return Err(Violation::UnfitLeads { group });
             }
-            moved += led_before;
+            moved_groups += led_before;
             set_unfit(machine, Vec::new());
         }
     }
@@ -51,8 +57,8 @@ pub async fn mark_each_then_all_unfit(world: &Arc<World>) -> Result<BTreeMap<&'s
         .into_iter()
         .find(|(group, leader)| after.get(group) != Some(leader))
     {
-        Some((group, _)) => Err(Violation::LeaderWanders { group }),
-        None => Ok(BTreeMap::from([("groups led from elsewhere", moved)])),
+        Some((group, _)) => Err(Violation::NeedlessLeaderChange { group }),
+        None => Ok(BTreeMap::from([("groups led from elsewhere", moved_groups)])),
     }
 }
 

@@ -15,7 +15,7 @@ use replication::{
 use shelf::{Column, Crash, ErrorClass, MemDisk, ReplicaState, Shelf};
 
 use super::directory::Directory;
-use super::journal::{Journal, NEXT, Part};
+use super::journal::{Journal, NEXT_LEVEL, Part};
 use super::level_rules::LevelRule;
 use super::network::Network;
 use super::oracle::{Oracle, Violation};
@@ -79,8 +79,8 @@ pub struct Machine {
     is_destroyed: AtomicBool,
     skew_ms: Arc<AtomicI64>,
     /// The highest level that the installed release supports.
-    knows: Mutex<Level>,
-    starts: Mutex<u64>,
+    max_supported_level: Mutex<Level>,
+    start_count: Mutex<u64>,
     running: Mutex<Option<Running>>,
 }
 
@@ -91,7 +91,7 @@ impl Machine {
         let running = lock(&self.running);
         running
             .as_ref()
-            .map(|running| (*lock(&self.starts), running.replicator.clone()))
+            .map(|running| (*lock(&self.start_count), running.replicator.clone()))
     }
 
     /// Returns the node's running state, if it is up.
@@ -107,27 +107,27 @@ impl Machine {
 
     /// Whether this replica runs on the machine.
     #[must_use]
-    pub fn runs(&self, replica: ReplicaId) -> bool {
+    pub fn runs_replica(&self, replica: ReplicaId) -> bool {
         let running = self.replicator().map(|(_, replicator)| replicator.status());
-        running.is_some_and(|all| all.iter().any(|status| status.replica == replica))
+        running.is_some_and(|statuses| statuses.iter().any(|status| status.replica == replica))
     }
 
     /// Returns the highest level that the installed release supports.
     #[must_use]
-    pub fn knows(&self) -> Level {
-        *lock(&self.knows)
+    pub fn max_supported_level(&self) -> Level {
+        *lock(&self.max_supported_level)
     }
 
     /// Installs a release that supports levels up to `max_level`, effective from the next start. Call this only while the node is
     /// down.
-    pub fn install(&self, knows: Level) {
-        *lock(&self.knows) = knows;
+    pub fn install(&self, max_level: Level) {
+        *lock(&self.max_supported_level) = max_level;
     }
 
     /// Whether a disk may contain data of a level that the release does not support.
     fn is_too_old(&self) -> bool {
-        let knows = self.knows();
-        self.disks.iter().any(|(_, disk)| disk.level().level > knows)
+        let max_level = self.max_supported_level();
+        self.disks.iter().any(|(_, disk)| disk.level().level > max_level)
     }
 
     /// Wipes and removes a disk. The node continues with its other disks.
@@ -199,13 +199,13 @@ pub struct World {
     /// Whether clients are paused.
     pub clients_paused: AtomicBool,
     /// Whether leaders compare their replicas every few seconds, which wakes idle groups.
-    pub compares: AtomicBool,
+    pub compares_replicas: AtomicBool,
     /// Whether releases that are too old for the cluster keep running for now.
-    pub(super) keep_old_programs: AtomicBool,
+    pub(super) keep_old_releases: AtomicBool,
     /// A rule that the simulator breaks from outside the product.
     disabled_rule: OnceLock<LevelRule>,
     /// What the groups run instead of the journal.
-    app: Option<Arc<dyn StateMachine>>,
+    state_machine: Option<Arc<dyn StateMachine>>,
     rng: Mutex<StdRng>,
 }
 
@@ -231,8 +231,8 @@ impl World {
                 destroyed: Mutex::default(),
                 is_destroyed: AtomicBool::new(false),
                 skew_ms: Arc::default(),
-                knows: Mutex::new(Level::MAX_SUPPORTED),
-                starts: Mutex::new(0),
+                max_supported_level: Mutex::new(Level::MAX_SUPPORTED),
+                start_count: Mutex::new(0),
                 running: Mutex::new(None),
             })
             .collect();
@@ -249,10 +249,10 @@ impl World {
                 group: GroupId(group),
                 voters: (0..shape.voters)
                     .map(|voter| {
-                        let at = (group as usize - 1) + voter;
+                        let place_index = (group as usize - 1) + voter;
                         (
                             ReplicaId(u64::from(group) * 100 + voter as u64),
-                            places[at % places.len()],
+                            places[place_index % places.len()],
                         )
                     })
                     .collect(),
@@ -261,27 +261,27 @@ impl World {
             })
             .collect();
         Self {
-            directory: Directory::of(&places, &groups),
+            directory: Directory::bootstrapped(&places, &groups),
             machines,
             network: Network::new(seed ^ 0xA5A5),
             groups,
             oracle: Oracle::default(),
             clients_paused: AtomicBool::new(false),
-            compares: AtomicBool::new(true),
-            keep_old_programs: AtomicBool::new(false),
+            compares_replicas: AtomicBool::new(true),
+            keep_old_releases: AtomicBool::new(false),
             disabled_rule: OnceLock::new(),
-            app: None,
+            state_machine: None,
             rng: Mutex::new(StdRng::seed_from_u64(seed)),
         }
     }
 
     /// Replaces the journal with another state machine, for [`Self::start_machines`]. The caller must raise the groups to the
     /// highest level.
-    pub(crate) fn with_state_machine(mut self, app: Arc<dyn StateMachine>) -> Self {
+    pub(crate) fn with_state_machine(mut self, state_machine: Arc<dyn StateMachine>) -> Self {
         self.groups
             .iter_mut()
             .for_each(|plan| plan.level = Level::MAX_SUPPORTED);
-        self.app = Some(app);
+        self.state_machine = Some(state_machine);
         self
     }
 
@@ -291,9 +291,9 @@ impl World {
     }
 
     /// Picks a random element of `items`.
-    pub fn pick<'t, T>(&self, of: &'t [T]) -> &'t T {
-        let at = usize::try_from(self.random(of.len() as u64)).expect("fits");
-        &of[at]
+    pub fn pick<'t, T>(&self, items: &'t [T]) -> &'t T {
+        let index = usize::try_from(self.random(items.len() as u64)).expect("fits");
+        &items[index]
     }
 
     /// The machines that the directory lists.
@@ -331,22 +331,22 @@ impl World {
 
     /// Returns the state machine of a machine's release.
     pub(super) fn journal(&self, machine: &Machine) -> Journal {
-        let wilful = match self.disabled_rule.get() {
+        let rule_breaking_part = match self.disabled_rule.get() {
             Some(LevelRule::Follows(part)) => Some(*part),
             _ => None,
         };
-        let knows = machine.knows();
+        let max_level = machine.max_supported_level();
         Journal {
-            knows,
-            ignores_group_level: wilful,
+            max_supported_level: max_level,
+            ignores_group_level: rule_breaking_part,
         }
     }
 
     /// Returns the highest level that a machine's release accepts, which is normally the highest that it supports.
     pub(super) fn max_accepted_level(&self, machine: &Machine) -> Level {
         match self.is_rule_disabled(LevelRule::NothingNewer) {
-            true => NEXT,
-            false => machine.knows(),
+            true => NEXT_LEVEL,
+            false => machine.max_supported_level(),
         }
     }
 
@@ -401,10 +401,10 @@ impl World {
             return Ok(());
         }
         if machine.is_too_old() && !self.is_rule_disabled(LevelRule::ShelfSaysLevel) {
-            machine.install(NEXT);
+            machine.install(NEXT_LEVEL);
         }
         let start = {
-            let mut starts = lock(&machine.starts);
+            let mut starts = lock(&machine.start_count);
             *starts += 1;
             *starts
         };
@@ -422,7 +422,7 @@ impl World {
         });
         replicator.set_nodes(rows.nodes.clone());
         self.network
-            .plug_in(machine.id, start, machine.knows(), replicator.clone());
+            .plug_in(machine.id, start, machine.max_supported_level(), replicator.clone());
         let (mut shelves, mut starting) = (BTreeMap::new(), Vec::new());
         for (shelf_id, disk) in machine.disks.iter().filter(|(id, _)| rows.has_shelf(*id)) {
             if lock(&machine.destroyed).contains(shelf_id) {
@@ -439,7 +439,10 @@ impl World {
                 starting.push(ReplicaSpec {
                     store: shelf.replica(replica.id).map_err(Violation::from_shelf)?,
                     place,
-                    app: self.app.clone().unwrap_or_else(|| Arc::new(self.journal(machine))),
+                    app: self
+                        .state_machine
+                        .clone()
+                        .unwrap_or_else(|| Arc::new(self.journal(machine))),
                 });
             }
             shelves.insert(*shelf_id, shelf);
@@ -467,7 +470,7 @@ impl World {
     }
 
     /// Makes a running node open the empty shelves that were added since its start, and forget the removed ones.
-    pub(super) fn follow_shelves(self: &Arc<Self>, machine: &Machine) {
+    pub(super) fn sync_shelves_with_directory(self: &Arc<Self>, machine: &Machine) {
         let Some(Running { replicator, shelves }) = &mut *lock(&machine.running) else {
             return;
         };

@@ -16,7 +16,7 @@ pub struct Call {
     /// When strace saw the call end, in microseconds.
     pub ended_us: u64,
     /// The call's return value.
-    pub returned: i64,
+    pub return_value: i64,
 }
 
 impl Call {
@@ -28,9 +28,9 @@ impl Call {
         let (_, rest) = rest.split_once('<')?;
         // A TCP descriptor has an arrow in it.
         let end = if rest.starts_with("TCP") { "]>" } else { ">" };
-        let at = rest.find(end)? + end.len();
-        let target = rest[..at - 1].to_owned();
-        let (arguments, result) = rest[at..].rsplit_once(" = ")?;
+        let target_end = rest.find(end)? + end.len();
+        let target = rest[..target_end - 1].to_owned();
+        let (arguments, result) = rest[target_end..].rsplit_once(" = ")?;
         let (returned, took) = result.rsplit_once(" <")?;
         let returned = returned.split(' ').next()?.parse().ok()?;
         let began_us = microseconds(began)?;
@@ -41,7 +41,7 @@ impl Call {
             arguments: arguments.to_owned(),
             began_us,
             ended_us: began_us + took_us,
-            returned,
+            return_value: returned,
         })
     }
 
@@ -60,7 +60,7 @@ impl Call {
     /// Whether the call made a file's bytes durable.
     #[must_use]
     pub fn is_sync(&self) -> bool {
-        ["fdatasync", "fsync"].contains(&self.name.as_str()) && self.returned == 0
+        ["fdatasync", "fsync"].contains(&self.name.as_str()) && self.return_value == 0
     }
 
     /// Whether the call was on a client's connection to this port.
@@ -101,7 +101,7 @@ mod tests {
             (call.began_us, call.ended_us),
             (1_795_568_780_904_560, 1_795_568_780_904_564)
         );
-        assert_eq!(call.returned, 78);
+        assert_eq!(call.return_value, 78);
 
         let line = "1795568780.911631 fdatasync(38</d/n1/shelf2/db/000024.log>) = 0 <0.000633>";
         let call = Call::parse(line).unwrap();
@@ -113,7 +113,7 @@ mod tests {
     fn failed_sync_does_not_count_as_a_sync() {
         let line = "1.000000 fdatasync(3</d/1.log>) = -1 EIO (Input/output error) <0.000001>";
         let call = Call::parse(line).unwrap();
-        assert!(call.returned == -1 && !call.is_sync());
+        assert!(call.return_value == -1 && !call.is_sync());
     }
 
     #[test]

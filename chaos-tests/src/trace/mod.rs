@@ -14,4 +14,4 @@ mod verdict;
 
 pub use call::Call;
 pub use run::{Tracer, may_trace};
-pub use verdict::{Acknowledgement, acknowledgements, shelves_with};
+pub use verdict::{Acknowledgement, acknowledgements, shelves_with_durable_copy};

@@ -64,14 +64,14 @@ impl Tracer {
     pub fn calls(&self) -> Vec<Call> {
         let mut calls = Vec::new();
         for entry in fs::read_dir(&self.dir).expect("the trace directory exists") {
-            calls.extend(of_thread(&entry.expect("the directory can be listed").path()));
+            calls.extend(read_thread_trace(&entry.expect("the directory can be listed").path()));
         }
         calls.sort_by_key(|call| call.began_us);
         calls
     }
 }
 
-fn of_thread(path: &Path) -> Vec<Call> {
+fn read_thread_trace(path: &Path) -> Vec<Call> {
     let text = fs::read(path).expect("the file can be read");
     String::from_utf8_lossy(&text).lines().filter_map(Call::parse).collect()
 }

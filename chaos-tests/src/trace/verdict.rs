@@ -39,7 +39,7 @@ pub fn acknowledgements(calls: &[Call], port: u16) -> Vec<Acknowledgement<'_>> {
 /// must have been written to the shelf's write-ahead log after the end of data, and a sync of that log must have begun after the
 /// write and ended before the reply.
 #[must_use]
-pub fn shelves_with<'a>(
+pub fn shelves_with_durable_copy<'a>(
     calls: &[Call],
     acknowledgement: &Acknowledgement<'_>,
     marker: &str,
@@ -51,14 +51,14 @@ pub fn shelves_with<'a>(
             .iter()
             .filter(move |call| call.began_us >= from && call.ended_us <= until)
     };
-    let has = |shelf: &&PathBuf| {
+    let has_durable_copy = |shelf: &&PathBuf| {
         let writes =
             between().filter(|call| call.is_write() && call.is_on_log_of(shelf) && call.arguments.contains(marker));
         writes.into_iter().any(|write| {
             between().any(|call| call.is_sync() && call.target == write.target && call.began_us >= write.ended_us)
         })
     };
-    shelves.iter().filter(has).collect()
+    shelves.iter().filter(has_durable_copy).collect()
 }
 
 #[cfg(test)]
@@ -81,7 +81,7 @@ mod tests {
         let all = acknowledgements(&calls, 25);
         assert_eq!(all.len(), 1);
         let dirs = ["/d/n1/shelf1", "/d/n2/shelf1"].map(PathBuf::from);
-        shelves_with(&calls, &all[0], MARKER, &dirs).len()
+        shelves_with_durable_copy(&calls, &all[0], MARKER, &dirs).len()
     }
 
     #[test]

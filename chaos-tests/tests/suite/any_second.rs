@@ -10,7 +10,7 @@ use std::thread;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use chaos_tests::process::client::{ClientError, Imap, retry_while_temporary};
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
@@ -48,28 +48,32 @@ struct Ledger {
 
 impl Ledger {
     /// Returns the messages that a user must have at a moment, and those that the user may have.
-    fn at(&self, user: usize, moment_ms: u64) -> [BTreeSet<usize>; 2] {
-        let counts = |change: &&Change| moment_ms < self.undone.end || !self.undone.contains(&change.start);
-        let is_sure = |change: Option<&Change>| {
+    fn expected_at(&self, user: usize, moment_ms: u64) -> [BTreeSet<usize>; 2] {
+        let is_in_effect = |change: &&Change| moment_ms < self.undone.end || !self.undone.contains(&change.start);
+        let has_certainly_happened = |change: Option<&Change>| {
             change
-                .filter(counts)
+                .filter(is_in_effect)
                 .is_some_and(|it| it.end < moment_ms - TOLERANCE_MS)
         };
-        let may_be = |change: Option<&Change>| {
+        let may_have_happened = |change: Option<&Change>| {
             change
-                .filter(counts)
+                .filter(is_in_effect)
                 .is_some_and(|it| it.start < moment_ms + TOLERANCE_MS)
         };
-        let those = |is: &dyn Fn(&MessageHistory) -> bool| {
-            let lives = self.histories.iter().enumerate();
-            lives
-                .filter(|(_, life)| life.user == user && is(life))
+        let numbers_where = |predicate: &dyn Fn(&MessageHistory) -> bool| {
+            let numbered_histories = self.histories.iter().enumerate();
+            numbered_histories
+                .filter(|(_, life)| life.user == user && predicate(life))
                 .map(|(number, _)| number)
                 .collect()
         };
         [
-            those(&|life| is_sure(Some(&life.appended)) && !may_be(life.expunged.as_ref())),
-            those(&|life| may_be(Some(&life.appended)) && !is_sure(life.expunged.as_ref())),
+            numbers_where(&|life| {
+                has_certainly_happened(Some(&life.appended)) && !may_have_happened(life.expunged.as_ref())
+            }),
+            numbers_where(&|life| {
+                may_have_happened(Some(&life.appended)) && !has_certainly_happened(life.expunged.as_ref())
+            }),
         ]
     }
 }
@@ -89,24 +93,28 @@ impl Load {
     }
 
     fn pause(&self) -> RwLockWriteGuard<'_, u32> {
-        let mut era = self.generation.write().expect("no client has panicked");
-        *era += 1;
-        era
+        let mut generation = self.generation.write().expect("no client has panicked");
+        *generation += 1;
+        generation
     }
 
     fn run(&self, user: usize) {
-        let (mut session, mut own, mut known_era) = (None, VecDeque::new(), 0);
+        let (mut session, mut own_messages, mut known_generation) = (None, VecDeque::new(), 0);
         for port in self.ports.iter().cycle().skip(user) {
             loop {
                 thread::sleep(PAUSE);
-                let Ok(era) = self.generation.read() else { return };
+                let Ok(generation) = self.generation.read() else { return };
                 if self.ends.load(Ordering::Relaxed) {
                     return;
                 }
-                if known_era != *era {
-                    (session, own, known_era) = (None, VecDeque::new(), *era);
+                if known_generation != *generation {
+                    (session, own_messages, known_generation) = (None, VecDeque::new(), *generation);
                 }
-                match self.change(user, session.take().map_or_else(|| inbox(*port, user), Ok), &mut own) {
+                match self.change(
+                    user,
+                    session.take().map_or_else(|| inbox(*port, user), Ok),
+                    &mut own_messages,
+                ) {
                     Ok(imap) => session = Some(imap),
                     Err(_) => break,
                 }
@@ -146,20 +154,21 @@ impl Load {
     }
 
     /// Runs the clients until both have had an answer, and two whole seconds have begun since. Returns these seconds.
-    fn work(&self) -> Range<u64> {
-        let (began, deadline) = (now_ms(), Instant::now() + PATIENCE);
+    fn run_clients(&self) -> Range<u64> {
+        let (began, deadline) = (now_ms(), Instant::now() + WAIT_TIMEOUT);
         let wait_for_answers_after = |after_ms: u64| loop {
-            let is_answered = |life: &MessageHistory| life.appended.start > after_ms && life.appended.end < u64::MAX;
+            let is_answered =
+                |history: &MessageHistory| history.appended.start > after_ms && history.appended.end < u64::MAX;
             if (0..USERS.len()).all(|user| {
                 self.ledger()
                     .histories
                     .iter()
-                    .any(|life| life.user == user && is_answered(life))
+                    .any(|history| history.user == user && is_answered(history))
             }) {
                 return now_ms() / 1_000 + 1;
             }
             assert!(Instant::now() < deadline, "the clients get no answer");
-            thread::sleep(LOOK_EVERY);
+            thread::sleep(POLL_INTERVAL);
         };
         let first = wait_for_answers_after(began);
         wait_for_answers_after((first + 1) * 1_000 + TOLERANCE_MS);
@@ -198,11 +207,11 @@ fn tool_stdout(cluster: &Cluster, arguments: &[&str]) -> Vec<u8> {
 /// Plays the scenario from the module documentation. Returns the seconds of each part, and a moment at which the cluster had no
 /// quorum.
 fn run_scenario(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
-    let mut parts = vec![load.work()];
+    let mut parts = vec![load.run_clients()];
     for node in [1, 2] {
         let from = now_ms() / 1_000;
         cluster.kill(node);
-        parts.push(from..load.work().end);
+        parts.push(from..load.run_clients().end);
         cluster.start_node(node);
         cluster.wait_until_up(node);
         cluster.wait_until_fully_replicated();
@@ -211,13 +220,13 @@ fn run_scenario(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
     let (paused, began) = (load.pause(), now_ms());
     tool_stdout(cluster, &["account", "remove", USERS[1]]);
     tool_stdout(cluster, &["account", "add", USERS[1], "--password-stdin"]);
-    for life in load.ledger().histories.iter_mut().filter(|life| life.user == 1) {
-        let from = life.expunged.as_ref().map_or(began, |expunged| expunged.start);
-        let until = life.expunged.as_ref().map_or(u64::MAX, |expunged| expunged.end);
-        life.expunged = Some(from..until.min(now_ms()));
+    for history in load.ledger().histories.iter_mut().filter(|history| history.user == 1) {
+        let from = history.expunged.as_ref().map_or(began, |expunged| expunged.start);
+        let until = history.expunged.as_ref().map_or(u64::MAX, |expunged| expunged.end);
+        history.expunged = Some(from..until.min(now_ms()));
     }
     drop(paused);
-    parts.push(load.work());
+    parts.push(load.run_clients());
 
     // n3 has everything so far, and misses what follows.
     let paused = load.pause();
@@ -227,7 +236,7 @@ fn run_scenario(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
     cluster.stop_node(3);
     let missed_from = now_ms();
     drop(paused);
-    parts.push(load.work());
+    parts.push(load.run_clients());
     let paused = load.pause();
     tool_stdout(cluster, &["backup", "run"]);
     cluster.kill_all(&[1, 2]);
@@ -245,7 +254,7 @@ fn run_scenario(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
     cluster.wait_for_leaders();
     load.ledger().undone = missed_from..now_ms();
     drop(paused);
-    parts.push(load.work());
+    parts.push(load.run_clients());
     (parts, in_gap_ms)
 }
 
@@ -256,14 +265,14 @@ fn format_moment(moment_ms: u64) -> String {
 }
 
 /// Restores a user's INBOX and returns the numbers of its messages.
-fn restored(cluster: &Cluster, place: &str, user: usize, moment_ms: u64) -> Vec<usize> {
+fn restore_inbox(cluster: &Cluster, destination: &str, user: usize, moment_ms: u64) -> Vec<usize> {
     let at = format_moment(moment_ms);
-    let told = tool_stdout(
+    let report = tool_stdout(
         cluster,
         &[
             "backup",
             "restore",
-            place,
+            destination,
             "--account",
             USERS[user],
             "--at",
@@ -271,8 +280,8 @@ fn restored(cluster: &Cluster, place: &str, user: usize, moment_ms: u64) -> Vec<
             "--json",
         ],
     );
-    let told: Value = serde_json::from_slice(&told).expect("JSON");
-    let folders = told["folders"].as_array().expect("a list");
+    let report: Value = serde_json::from_slice(&report).expect("JSON");
+    let folders = report["folders"].as_array().expect("a list");
     let Some(folder) = folders.iter().find(|folder| folder["name"] == "INBOX") else {
         return Vec::new();
     };
@@ -297,10 +306,10 @@ fn i10_restore_to_ten_random_seconds_matches_the_ledger() {
         groups: 2,
         accounts: 2,
     });
-    let place = cluster.dir().with_file_name("archive");
-    fs::create_dir(&place).expect("it can be made");
-    let place = place.to_str().expect("UTF-8");
-    tool_stdout(&cluster, &["backup", "run", "--to", place]);
+    let destination = cluster.dir().with_file_name("archive");
+    fs::create_dir(&destination).expect("it can be made");
+    let destination = destination.to_str().expect("UTF-8");
+    tool_stdout(&cluster, &["backup", "run", "--to", destination]);
     tool_stdout(&cluster, &["backup", "schedule", "--log-every", "1"]);
     let load = Load {
         ports: cluster.nodes().map(|node| cluster.port(node, 143)).collect(),
@@ -316,7 +325,7 @@ fn i10_restore_to_ten_random_seconds_matches_the_ledger() {
         run_scenario(&mut cluster, load)
     });
     tool_stdout(&cluster, &["backup", "run"]);
-    tool_stdout(&cluster, &["backup", "check", place, "--key"]);
+    tool_stdout(&cluster, &["backup", "check", destination, "--key"]);
 
     // One second of each part, and more of any.
     let (ledger, mut rng) = (load.ledger(), SmallRng::seed_from_u64(1));
@@ -325,24 +334,24 @@ fn i10_restore_to_ten_random_seconds_matches_the_ledger() {
     while seconds.len() < 10 {
         seconds.insert(all[rng.random_range(0..all.len())]);
     }
-    let mut surely = 0;
+    let mut certain_count = 0;
     for (second, user) in seconds.into_iter().flat_map(|second| [(second, 0), (second, 1)]) {
-        let [sure, possible] = ledger.at(user, second * 1_000);
-        let found = restored(&cluster, place, user, second * 1_000);
-        let once = BTreeSet::from_iter(found.iter().copied());
-        assert_eq!(once.len(), found.len(), "doubles at {second}: {found:?}");
-        let wrong = sure.difference(&once).chain(once.difference(&possible));
+        let [certain, possible] = ledger.expected_at(user, second * 1_000);
+        let found = restore_inbox(&cluster, destination, user, second * 1_000);
+        let distinct = BTreeSet::from_iter(found.iter().copied());
+        assert_eq!(distinct.len(), found.len(), "doubles at {second}: {found:?}");
+        let wrong = certain.difference(&distinct).chain(distinct.difference(&possible));
         let wrong: Vec<_> = wrong.map(|number| (number, &ledger.histories[*number])).collect();
         assert!(wrong.is_empty(), "at {second}, undone {:?}: {wrong:?}", ledger.undone);
-        surely += sure.len();
+        certain_count += certain.len();
     }
-    assert!(surely > 100, "next to nothing was written");
+    assert!(certain_count > 100, "next to nothing was written");
 
     let at = format_moment(in_gap_ms);
-    let refused = cluster.tool(&["backup", "restore", place, "--account", USERS[0], "--at", &at]);
-    let said = String::from_utf8_lossy(&refused.stderr);
+    let refused = cluster.tool(&["backup", "restore", destination, "--account", USERS[0], "--at", &at]);
+    let stderr = String::from_utf8_lossy(&refused.stderr);
     assert!(
-        !refused.status.success() && said.contains("--accept-gap"),
+        !refused.status.success() && stderr.contains("--accept-gap"),
         "{refused:?}"
     );
 }

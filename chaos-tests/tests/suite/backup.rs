@@ -8,7 +8,7 @@ use chaos_tests::process::{Cluster, Shape};
 use serde_json::Value;
 
 fn deliver(cluster: &Cluster, subject: &str) {
-    let taken = retry_while_temporary(ClientError::is_temporary, || {
+    let accepted = retry_while_temporary(ClientError::is_temporary, || {
         let mut session = Smtp::connect(cluster.port(1, 25), SmtpProtocol::Smtp)?;
         let (to, message) = (
             ["user1@demo.test".to_owned()],
@@ -16,12 +16,12 @@ fn deliver(cluster: &Cluster, subject: &str) {
         );
         session.deliver("sender@example.org", &to, message.as_bytes()).remove(0)
     });
-    taken.expect("it is taken");
+    accepted.expect("it is taken");
 }
 
 /// Waits until `backup status` exits with `code` and its groups satisfy `condition`.
 fn wait_for(cluster: &Cluster, code: i32, condition: impl Fn(&Value) -> bool) -> Value {
-    let look = || {
+    let poll = || {
         let output = cluster.tool(&["backup", "status", "--json"]);
         let report: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
         match output.status.code() == Some(code) && condition(&report["groups"]) {
@@ -29,7 +29,7 @@ fn wait_for(cluster: &Cluster, code: i32, condition: impl Fn(&Value) -> bool) ->
             false => Err(output),
         }
     };
-    retry_while_temporary(|_| true, look).expect("the backup gets there")
+    retry_while_temporary(|_| true, poll).expect("the backup gets there")
 }
 
 fn refusal(cluster: &Cluster, arguments: &[&str]) -> String {
@@ -46,20 +46,20 @@ fn unavailable_destination_blocks_no_mail_and_leaves_no_log_gap() {
         groups: 1,
         accounts: 1,
     });
-    let [dir, away] = ["archive", "away"].map(|name| cluster.dir().with_file_name(name));
-    let place = dir.to_str().expect("UTF-8");
+    let [dir, moved_dir] = ["archive", "away"].map(|name| cluster.dir().with_file_name(name));
+    let destination = dir.to_str().expect("UTF-8");
     assert!(refusal(&cluster, &["backup", "run"]).contains("--to PLACE"));
     assert_eq!(
         cluster.tool_json(&["backup", "schedule", "--log-every", "1"])["log_every_s"],
         1
     );
-    assert_eq!(cluster.tool_json(&["backup", "run", "--to", place])["groups"], 2);
-    let other_key = away.to_str().expect("UTF-8");
-    assert!(refusal(&cluster, &["backup", "run", "--to", place, "--key", other_key]).contains("has an archive"));
+    assert_eq!(cluster.tool_json(&["backup", "run", "--to", destination])["groups"], 2);
+    let other_key = moved_dir.to_str().expect("UTF-8");
+    assert!(refusal(&cluster, &["backup", "run", "--to", destination, "--key", other_key]).contains("has an archive"));
     let before = wait_for(&cluster, 0, |_| true);
 
     // As if its disk were not mounted.
-    fs::rename(&dir, &away).expect("the archive can be moved");
+    fs::rename(&dir, &moved_dir).expect("the archive can be moved");
     fs::create_dir(&dir).expect("it is made");
     deliver(&cluster, "one");
     wait_for(&cluster, 3, |groups| {
@@ -73,7 +73,7 @@ fn unavailable_destination_blocks_no_mail_and_leaves_no_log_gap() {
     deliver(&cluster, "two");
     assert_eq!(fs::read_dir(&dir).expect("it is there").count(), 0);
 
-    fs::rename(&away, &dir).expect("it moves back");
+    fs::rename(&moved_dir, &dir).expect("it moves back");
     let index = |row: &Value| row["archived_index"].as_u64();
     let after = wait_for(&cluster, 0, |groups| {
         index(&groups[1]) >= index(&before[1]).map(|index| index + 2)
@@ -82,7 +82,7 @@ fn unavailable_destination_blocks_no_mail_and_leaves_no_log_gap() {
         (&after[1]["base"], &after[1]["gap"]),
         (&before[1]["base"], &Value::Null)
     );
-    let checked = cluster.tool_json(&["backup", "check", place, "--key"]);
+    let checked = cluster.tool_json(&["backup", "check", destination, "--key"]);
     assert_eq!(checked["gaps"], Value::Array(Vec::new()));
     assert!(checked["latest_ms"].as_u64() >= after[1]["archived_ms"].as_u64());
     cluster.wait_for_events(&[], &["backup-failed", "backup-back"]);
@@ -117,7 +117,7 @@ fn run_backup_expecting(cluster: &Cluster, code: i32, arguments: &[&str]) -> Val
 }
 
 fn assert_damage_is_repaired_or_reported(cluster: &mut Cluster, dir: &Path) {
-    let place = dir.to_str().expect("UTF-8");
+    let destination = dir.to_str().expect("UTF-8");
     // The group is idle, its latest base snapshot is truncated, and the pack with its bodies has a flipped bit.
     run_backup_expecting(cluster, 0, &["run"]);
     let (base, pack) = (files(dir, "groups/1/bases").pop(), files(dir, "groups/1/packs").pop());
@@ -128,11 +128,11 @@ fn assert_damage_is_repaired_or_reported(cluster: &mut Cluster, dir: &Path) {
         bytes[head + 117] ^= 1;
     });
     assert_eq!(
-        run_backup_expecting(cluster, 3, &["check", place])["faults"][0]["flaw"],
+        run_backup_expecting(cluster, 3, &["check", destination])["faults"][0]["flaw"],
         "damaged"
     );
     run_backup_expecting(cluster, 0, &["run"]);
-    let replayed = &run_backup_expecting(cluster, 3, &["check", place, "--key"])["replayed"];
+    let replayed = &run_backup_expecting(cluster, 3, &["check", destination, "--key"])["replayed"];
     assert!(
         replayed["messages"] == 2 && replayed["findings"][0].is_null(),
         "{replayed}"
@@ -147,15 +147,21 @@ fn assert_damage_is_repaired_or_reported(cluster: &mut Cluster, dir: &Path) {
     let key = cluster.destroy_all_nodes(1, 1).join("admin/backup.key");
     fs::remove_file(&log).expect("it goes");
     fs::rename(&aside, &log).expect("it moves back");
-    let checked = run_backup_expecting(cluster, 3, &["check", place])["faults"].to_string();
+    let checked = run_backup_expecting(cluster, 3, &["check", destination])["faults"].to_string();
     assert!(checked.contains("ends-early"), "{checked}");
-    let restore = ["restore", place, "--cluster", "--key", key.to_str().expect("UTF-8")];
+    let restore = [
+        "restore",
+        destination,
+        "--cluster",
+        "--key",
+        key.to_str().expect("UTF-8"),
+    ];
     let groups = &run_backup_expecting(cluster, 3, &restore)["groups"];
     assert_eq!([&groups[0]["ends_early"], &groups[1]["ends_early"]], [false, true]);
     assert!(!cluster.node_dir(1).exists());
-    let founded = run_backup_expecting(cluster, 3, &[&restore[..], &["--accept-gap"]].concat());
+    let bootstrapped = run_backup_expecting(cluster, 3, &[&restore[..], &["--accept-gap"]].concat());
     assert!(
-        founded["cluster"].is_string() && founded["groups"][1]["missing_pieces"] == 0,
-        "{founded}"
+        bootstrapped["cluster"].is_string() && bootstrapped["groups"][1]["missing_pieces"] == 0,
+        "{bootstrapped}"
     );
 }

@@ -33,7 +33,7 @@ fn mixed_faults_lose_and_duplicate_no_acknowledged_mail() {
         let report = campaign::run_in_suite(SEED, 10, FaultKind::ALL);
         assert_all_operations_ran(&report);
         assert_eq!(
-            report.harms.len(),
+            report.faults.len(),
             FaultKind::ALL.len(),
             "another seed strikes with all: {report}"
         );

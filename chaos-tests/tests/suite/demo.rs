@@ -9,17 +9,17 @@ use std::thread;
 use std::time::Instant;
 
 use chaos_tests::process::client::{ClientError, Pop3, Smtp, SmtpProtocol, retry_while_temporary};
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use nix::sys::signal::Signal;
 
 fn deliver(cluster: &Cluster, node: u16, to: &str, message: &str) {
-    let taken = retry_while_temporary(ClientError::is_temporary, || {
+    let delivery = retry_while_temporary(ClientError::is_temporary, || {
         let mut session = Smtp::connect(cluster.port(node, 25), SmtpProtocol::Smtp)?;
         let outcomes = session.deliver("sender@example.org", &[to.to_owned()], message.as_bytes());
         outcomes.into_iter().collect::<Result<Vec<_>, _>>().map(|_| session)
     });
-    let session = taken.unwrap_or_else(|trouble| panic!("n{node} does not take mail: {trouble}"));
+    let session = delivery.unwrap_or_else(|error| panic!("n{node} does not take mail: {error}"));
     session.quit().expect("an orderly end");
 }
 
@@ -37,7 +37,7 @@ fn only_message(cluster: &Cluster, node: u16) -> (String, String) {
 
 /// The commands that the demo prints for pasting send a message to one node and show it at another. The message is then deleted.
 fn run_printed_commands(demo: &mut Cluster) {
-    let shown = ["printf ", "curl "].map(|start| {
+    let outputs = ["printf ", "curl "].map(|start| {
         let command = demo.line(start);
         let pasted = Command::new("sh")
             .args(["-c", &command])
@@ -50,7 +50,7 @@ fn run_printed_commands(demo: &mut Cluster) {
         );
         String::from_utf8(pasted.stdout).expect("ASCII")
     });
-    assert!(shown[1].contains("It works."), "{shown:?}");
+    assert!(outputs[1].contains("It works."), "{outputs:?}");
     let mut session = Pop3::log_in(demo.port(2, 110), "user1@demo.test", "demo").expect("it lets in");
     session.delete(1).expect("it is there");
     session.quit().expect("an orderly end");
@@ -76,39 +76,40 @@ fn send_the_samples(demo: &Cluster) {
         );
     }
     let trace = String::from_utf8(demo.tool(&["trace", "user1@demo.test"]).stdout).unwrap();
-    for (sender, fate, found) in [
+    for (sender, fate, finding) in [
         ("ann@friend.test", "INBOX", "dmarc=pass"),
         ("news@paper.test", "INBOX", "dmarc=pass"),
         ("boss@bank.test", "Junk", "dmarc=fail"),
         ("offer@spam.test", "550 5.7.1", "listed in demo"),
     ] {
-        let is_it = |line: &str| [sender, fate, found].iter().all(|part| line.contains(part));
-        assert!(trace.lines().any(is_it), "{sender}: {trace}");
+        let is_expected_line = |line: &str| [sender, fate, finding].iter().all(|part| line.contains(part));
+        assert!(trace.lines().any(is_expected_line), "{sender}: {trace}");
     }
 }
 
 /// An account that was removed by mistake is restored with its mail. Then its mail is erased permanently.
 fn remove_restore_and_erase(demo: &Cluster) {
     let name = "leaver@demo.test";
-    let done = |ended: Output| assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
-    done(demo.tool_with_stdin("first", &["account", "add", name, "--password-stdin"]));
+    let assert_success =
+        |output: Output| assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    assert_success(demo.tool_with_stdin("first", &["account", "add", name, "--password-stdin"]));
     deliver(demo, 1, name, "Subject: missed\r\n\r\n");
-    done(demo.tool(&["account", "remove", name]));
-    done(demo.tool_with_stdin("second", &["account", "restore", name, "--password-stdin"]));
+    assert_success(demo.tool(&["account", "remove", name]));
+    assert_success(demo.tool_with_stdin("second", &["account", "restore", name, "--password-stdin"]));
     let mut session = Pop3::log_in(demo.port(2, 110), name, "second").expect("it lets in");
     assert_eq!(session.uidl().expect("a list").len(), 1);
     session.quit().expect("an orderly end");
-    done(demo.tool(&["account", "remove", name]));
-    done(demo.tool(&["account", "erase", name]));
-    let late = demo.tool_with_stdin("third", &["account", "restore", name, "--password-stdin"]);
-    assert_eq!(late.status.code(), Some(1), "nothing brings it back");
+    assert_success(demo.tool(&["account", "remove", name]));
+    assert_success(demo.tool(&["account", "erase", name]));
+    let late_restore = demo.tool_with_stdin("third", &["account", "restore", name, "--password-stdin"]);
+    assert_eq!(late_restore.status.code(), Some(1), "nothing brings it back");
 }
 
 /// Tracing an account's address finds mail sent to its alias, even if there was no space for the mail.
 fn trace_through_an_alias(demo: &Cluster) {
     let (name, alias) = ("user2@demo.test", "info@demo.test");
-    let unusable = demo.tool(&["alias", "add", "büro@demo.test", name]);
-    assert!(String::from_utf8_lossy(&unusable.stderr).contains("SMTPUTF8"));
+    let unusable_alias = demo.tool(&["alias", "add", "büro@demo.test", name]);
+    assert!(String::from_utf8_lossy(&unusable_alias.stderr).contains("SMTPUTF8"));
     assert!(demo.tool(&["alias", "add", alias, name]).status.success());
     deliver(demo, 1, alias, "Subject: first\r\n\r\n");
     assert!(demo.tool(&["account", "quota", name, "1B"]).status.success());
@@ -116,12 +117,15 @@ fn trace_through_an_alias(demo: &Cluster) {
     assert!(session.deliver("sender@example.org", &[alias.to_owned()], b"\r\n")[0].is_err());
     assert!(demo.tool(&["account", "quota", name, "default"]).status.success());
     let trace = |address| String::from_utf8(demo.tool(&["trace", address]).stdout).unwrap();
-    let found = trace(name);
+    let trace_output = trace(name);
     assert!(
-        found.contains("<info@demo.test>\taccepted\tuser2@demo.test INBOX uid 1"),
-        "{found}"
+        trace_output.contains("<info@demo.test>\taccepted\tuser2@demo.test INBOX uid 1"),
+        "{trace_output}"
     );
-    assert!(found.contains("<info@demo.test>\tdeferred\t452 4.2.2"), "{found}");
+    assert!(
+        trace_output.contains("<info@demo.test>\tdeferred\t452 4.2.2"),
+        "{trace_output}"
+    );
     assert!(!trace("user1@demo.test").contains(alias));
 }
 
@@ -141,22 +145,22 @@ impl Follower {
     /// Waits for an event of this kind. Each earlier line must belong to an event: it starts with the event's number, a dash, or
     /// the indentation of the evidence.
     fn assert_only_events_up_to(mut self, kind: &str) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         let shown = loop {
             let shown = std::fs::read_to_string(&self.shown).unwrap_or_default();
             if shown.contains(kind) {
                 break shown;
             }
             assert!(Instant::now() < deadline, "no {kind} in {shown:?}");
-            thread::sleep(LOOK_EVERY);
+            thread::sleep(POLL_INTERVAL);
         };
         self.process.kill().expect("it goes on until it is ended");
         self.process.wait().expect("it ends");
         // `script` prints the first line.
-        let (whole, _) = shown.rsplit_once('\n').expect("a line");
-        let odd = |line: &&str| !line.starts_with(|start: char| start.is_ascii_digit() || "- ".contains(start));
-        let odd: Vec<_> = whole.lines().skip(1).filter(odd).collect();
-        assert!(odd.is_empty(), "between the events: {odd:?}");
+        let (complete_lines, _) = shown.rsplit_once('\n').expect("a line");
+        let unexpected = |line: &&str| !line.starts_with(|start: char| start.is_ascii_digit() || "- ".contains(start));
+        let unexpected: Vec<_> = complete_lines.lines().skip(1).filter(unexpected).collect();
+        assert!(unexpected.is_empty(), "between the events: {unexpected:?}");
     }
 }
 
@@ -174,8 +178,12 @@ fn mail_survives_a_node_kill_and_a_demo_restart() {
         .unwrap();
     let out = demo.dir().join("new-n2");
     let arguments = ["ca", "issue", "--node", "n2", "--out", out.to_str().unwrap()];
-    let issued = demo.tool_with_stdin(recovery_key, &arguments);
-    assert!(issued.status.success(), "{}", String::from_utf8_lossy(&issued.stderr));
+    let issue_output = demo.tool_with_stdin(recovery_key, &arguments);
+    assert!(
+        issue_output.status.success(),
+        "{}",
+        String::from_utf8_lossy(&issue_output.stderr)
+    );
     assert!(out.join("node.key").is_file());
 
     run_printed_commands(&mut demo);
@@ -192,25 +200,28 @@ fn mail_survives_a_node_kill_and_a_demo_restart() {
     // Kill the node that received the mail. It stays down, and the mail is still available.
     let follower = Follower::start(&demo);
     demo.kill(1);
-    let again = only_message(&demo, 2);
-    assert_eq!(again, (uidl.clone(), message.clone()));
-    let down = demo.line("n1 is down; start it: ");
+    let after_kill = only_message(&demo, 2);
+    assert_eq!(after_kill, (uidl.clone(), message.clone()));
+    let down_line = demo.line("n1 is down; start it: ");
     let status = demo.wait_for_status(3);
     assert_eq!(status["nodes"][0]["state"], "down", "{status:#}");
     deliver(&demo, 3, "user2@demo.test", "Subject: meanwhile\r\n\r\n");
     follower.assert_only_events_up_to("node-silent");
 
     // The command that the demo prints brings the node back with all its data.
-    let (_, command) = down.split_once("start it: ").unwrap();
-    let mut by_hand = Command::new("sh")
+    let (_, command) = down_line.split_once("start it: ").unwrap();
+    let mut manual_start = Command::new("sh")
         .args(["-c", &format!("exec {command} 2>/dev/null")])
         .spawn()
         .unwrap();
     demo.line("n1 is up");
     assert_eq!(only_message(&demo, 1), (uidl.clone(), message.clone()));
     let check = demo.tool(&["check"]);
-    let checked = String::from_utf8(check.stdout).unwrap();
-    assert!(check.status.success() && checked.contains("group 3\tok"), "{checked}");
+    let check_output = String::from_utf8(check.stdout).unwrap();
+    assert!(
+        check.status.success() && check_output.contains("group 3\tok"),
+        "{check_output}"
+    );
     let trace = demo.tool(&["trace", "kept@example.org"]);
     let trace = String::from_utf8(trace.stdout).unwrap();
     assert!(
@@ -220,7 +231,7 @@ fn mail_survives_a_node_kill_and_a_demo_restart() {
 
     // The shutdown is clean, including that of the manually started node.
     assert!(demo.stop().iter().all(|status| status.success()));
-    assert!(by_hand.wait().unwrap().success());
+    assert!(manual_start.wait().unwrap().success());
     assert!(demo.nodes().all(|node| !demo.node_dir(node).join("pid").exists()));
 
     // A second demo on the same directory resumes the same cluster.

@@ -23,7 +23,7 @@ const RANDOM_MESSAGES: usize = 200;
 /// Maximum message size for swaks. It reads a message line by line, so a few large messages would use up its whole share.
 const SWAKS_BYTES_MAX: usize = 300_000;
 /// Maximum number of faults that a failed test prints.
-const FAULTS_SHOWN: usize = 30;
+const SHOWN_FAULTS_MAX: usize = 30;
 
 /// The protocol and node through which a message is sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,7 +35,7 @@ enum Route {
 
 impl Route {
     /// Assigns routes round-robin, so that every account gets mail on every route.
-    fn of(id: usize) -> Self {
+    fn for_message(id: usize) -> Self {
         [Self::Smtp, Self::Lmtp, Self::Append][id / ACCOUNTS as usize % 3]
     }
 
@@ -50,7 +50,7 @@ impl Route {
 
 /// Increments once every account has got a message on every route, so that the client programs rotate through all routes and
 /// accounts.
-fn turn(id: usize) -> usize {
+fn rotation(id: usize) -> usize {
     id / (3 * ACCOUNTS as usize)
 }
 
@@ -63,7 +63,7 @@ struct Exchange {
     messages: Vec<Message>,
     ledger: Ledger,
     /// The number of messages that each program has sent.
-    shares: BTreeMap<&'static str, usize>,
+    sent_by_program: BTreeMap<&'static str, usize>,
     /// The messages that SMTP rejected.
     refused: Vec<OutgoingMessage>,
     faults: Vec<String>,
@@ -77,16 +77,16 @@ impl Exchange {
         for (id, message) in messages.iter().enumerate() {
             fs::write(dir.path().join(id.to_string()), &message.bytes).expect("a file can be written");
         }
-        let door = |route: Route| {
+        let make_endpoint = |route: Route| {
             let dir = tempfile::tempdir().expect("a directory");
             (Endpoint::new(cluster, route.node(), dir.path()), dir)
         };
         Self {
             dir,
-            endpoints: [Route::Smtp, Route::Lmtp, Route::Append].map(door),
+            endpoints: [Route::Smtp, Route::Lmtp, Route::Append].map(make_endpoint),
             messages,
             ledger: Ledger::default(),
-            shares: BTreeMap::new(),
+            sent_by_program: BTreeMap::new(),
             refused: Vec::new(),
             faults: Vec::new(),
         }
@@ -101,7 +101,7 @@ impl Exchange {
     }
 
     fn outgoing_on_route(&self, route: Route) -> impl Iterator<Item = OutgoingMessage> {
-        let ids = (0..self.messages.len()).filter(move |id| Route::of(*id) == route);
+        let ids = (0..self.messages.len()).filter(move |id| Route::for_message(*id) == route);
         ids.map(|id| self.outgoing(id))
     }
 
@@ -143,19 +143,19 @@ impl Exchange {
             ),
         };
         let mut shares: BTreeMap<&str, (&dyn Sender, Vec<OutgoingMessage>)> = BTreeMap::new();
-        for errand in self.outgoing_on_route(route) {
-            let program = match programs[turn(errand.id) % programs.len()] {
-                program if self.can_send(program, &errand) => program,
+        for outgoing in self.outgoing_on_route(route) {
+            let program = match programs[rotation(outgoing.id) % programs.len()] {
+                program if self.can_send(program, &outgoing) => program,
                 _ => &Python,
             };
             let share = shares.entry(program.name()).or_insert((program, Vec::new()));
-            share.1.push(errand);
+            share.1.push(outgoing);
         }
-        let sent = shares.into_values().flat_map(|(program, errands)| {
-            let answers = program.deliver(self.endpoint(route), protocol, &errands);
+        let sent = shares.into_values().flat_map(|(program, batch)| {
+            let answers = program.deliver(self.endpoint(route), protocol, &batch);
             assert_eq!(
                 answers.len(),
-                errands.len(),
+                batch.len(),
                 "{} has an answer for each message",
                 program.name()
             );
@@ -176,14 +176,16 @@ impl Exchange {
     }
 
     fn append(&self) -> Vec<(&'static str, DeliveryOutcome)> {
-        let door = self.endpoint(Route::Append);
-        let errands = self.outgoing_on_route(Route::Append);
+        let endpoint = self.endpoint(Route::Append);
+        let batch = self.outgoing_on_route(Route::Append);
         let (by_curl, by_python): (Vec<_>, Vec<_>) =
-            errands.partition(|errand| turn(errand.id).is_multiple_of(4) && self.can_send(&Curl, errand));
-        let answers = Curl::append(door, &by_curl).into_iter().map(|answer| ("curl", answer));
+            batch.partition(|errand| rotation(errand.id).is_multiple_of(4) && self.can_send(&Curl, errand));
+        let answers = Curl::append(endpoint, &by_curl)
+            .into_iter()
+            .map(|answer| ("curl", answer));
         answers
             .chain(
-                Python::append(door, &by_python)
+                Python::append(endpoint, &by_python)
                     .into_iter()
                     .map(|answer| ("imaplib", answer)),
             )
@@ -199,27 +201,29 @@ impl Exchange {
     }
 
     fn check_delivery(&mut self, program: &'static str, answer: &DeliveryOutcome) {
-        let errand = self.outgoing(answer.id);
+        let outgoing = self.outgoing(answer.id);
         let message = &self.messages[answer.id];
-        let how = format!("{:?} ({program}, {:?})", message.name, Route::of(answer.id));
+        let description = format!("{:?} ({program}, {:?})", message.name, Route::for_message(answer.id));
         match smtp_refusal(&message.bytes) {
             None if answer.is_accepted && answer.reply.starts_with("250 2.0.0 delivered as ") => {
                 let bytes = as_delivered(&message.bytes);
                 self.ledger
-                    .delivered(errand.sender(), address(errand.account), how, bytes);
-                *self.shares.entry(program).or_default() += 1;
+                    .record_delivered(outgoing.sender(), address(outgoing.account), description, bytes);
+                *self.sent_by_program.entry(program).or_default() += 1;
             }
-            Some(refusal) if !answer.is_accepted && reply_matches(&answer.reply, refusal) => self.refused.push(errand),
+            Some(refusal) if !answer.is_accepted && reply_matches(&answer.reply, refusal) => {
+                self.refused.push(outgoing)
+            }
             wanted => self
                 .faults
-                .push(format!("{how}: wanted {wanted:?}, got {:?}", answer.reply)),
+                .push(format!("{description}: wanted {wanted:?}, got {:?}", answer.reply)),
         }
     }
 
     fn check_append(&mut self, program: &'static str, answer: &DeliveryOutcome) {
-        let errand = self.outgoing(answer.id);
+        let outgoing = self.outgoing(answer.id);
         let message = &self.messages[answer.id];
-        let how = format!("{:?} ({program}, APPEND)", message.name);
+        let description = format!("{:?} ({program}, APPEND)", message.name);
         let refusal = match message.bytes.as_slice() {
             [] => Some("[CANNOT]"),
             bytes if bytes.contains(&0) => Some("a message has no NUL"),
@@ -228,18 +232,18 @@ impl Exchange {
         match refusal {
             None if answer.is_accepted && answer.reply.contains("[APPENDUID ") => {
                 self.ledger
-                    .appended(address(errand.account), how, message.bytes.clone());
-                *self.shares.entry(program).or_default() += 1;
+                    .record_appended(address(outgoing.account), description, message.bytes.clone());
+                *self.sent_by_program.entry(program).or_default() += 1;
             }
             Some(text) if !answer.is_accepted && answer.reply.contains(text) => {}
             wanted => self
                 .faults
-                .push(format!("{how}: refusal {wanted:?}, got {:?}", answer.reply)),
+                .push(format!("{description}: refusal {wanted:?}, got {:?}", answer.reply)),
         }
     }
 
     /// Compares what was read with the ledger.
-    fn compare(&mut self, by: &str, read: &[FetchedMessage], form: fn(&[u8]) -> Vec<u8>) {
+    fn compare(&mut self, client_name: &str, read: &[FetchedMessage], normalize: fn(&[u8]) -> Vec<u8>) {
         for user in (1..=ACCOUNTS).map(address) {
             let found: Vec<_> = read.iter().filter(|message| message.user == user).collect();
             for message in found
@@ -247,18 +251,24 @@ impl Exchange {
                 .filter(|message| message.size != message.bytes.len() as u64)
             {
                 let FetchedMessage { id, size, bytes, .. } = message;
-                let fault = format!("{by}: {user} {id}: told to have {size} octets, has {}", bytes.len());
+                let fault = format!(
+                    "{client_name}: {user} {id}: told to have {size} octets, has {}",
+                    bytes.len()
+                );
                 self.faults.push(fault);
             }
             let bytes: Vec<Vec<u8>> = found.into_iter().map(|message| message.bytes.clone()).collect();
-            let faults = self.ledger.faults(&user, &bytes, form);
-            self.faults
-                .extend(faults.into_iter().map(|fault| format!("{by}: {user}: {fault}")));
+            let faults = self.ledger.differences(&user, &bytes, normalize);
+            self.faults.extend(
+                faults
+                    .into_iter()
+                    .map(|fault| format!("{client_name}: {user}: {fault}")),
+            );
         }
     }
 
     fn assert_no_faults(&self) {
-        let shown = self.faults.len().min(FAULTS_SHOWN);
+        let shown = self.faults.len().min(SHOWN_FAULTS_MAX);
         let (count, faults) = (self.faults.len(), self.faults[..shown].join("\n  "));
         assert!(self.faults.is_empty(), "{count} faults:\n  {faults}");
     }
@@ -293,7 +303,11 @@ fn every_message_arrives_once_and_unchanged() {
     exchange.append_refused();
     exchange.assert_no_faults();
     for program in ["smtplib", "imaplib", "curl", "swaks"] {
-        assert!(exchange.shares[program] >= 10, "{:?}", exchange.shares);
+        assert!(
+            exchange.sent_by_program[program] >= 10,
+            "{:?}",
+            exchange.sent_by_program
+        );
     }
 
     let accounts: Vec<u32> = (1..=ACCOUNTS).collect();
@@ -301,12 +315,12 @@ fn every_message_arrives_once_and_unchanged() {
         .nodes()
         .map(|node| Python::read_imap(&Endpoint::new(&cluster, node, dir.path()), &accounts))
         .collect();
-    for (at, read) in imap.iter().enumerate() {
-        exchange.compare(&format!("IMAP at n{}", at + 1), read, <[u8]>::to_vec);
+    for (index, read) in imap.iter().enumerate() {
+        exchange.compare(&format!("IMAP at n{}", index + 1), read, <[u8]>::to_vec);
         for (user, uids) in uids(read) {
             assert!(uids.is_sorted_by(|one, next| one < next), "{user}: {uids:?}");
         }
-        assert!(*read == imap[0], "n{} tells other messages or UIDs than n1", at + 1);
+        assert!(*read == imap[0], "n{} tells other messages or UIDs than n1", index + 1);
     }
     for node in cluster.nodes() {
         let read = Python::read_pop3(&Endpoint::new(&cluster, node, dir.path()), &accounts);
@@ -316,7 +330,7 @@ fn every_message_arrives_once_and_unchanged() {
     }
     read_with_curl(&cluster, &imap[0], dir.path());
     exchange.assert_no_faults();
-    eprintln!("messages that each program put in: {:?}", exchange.shares);
+    eprintln!("messages that each program put in: {:?}", exchange.sent_by_program);
 
     let check = cluster.tool(&["check"]);
     assert!(check.status.success(), "{}", String::from_utf8_lossy(&check.stdout));
@@ -326,14 +340,14 @@ fn every_message_arrives_once_and_unchanged() {
 fn read_with_curl(cluster: &Cluster, read: &[FetchedMessage], dir: &Path) {
     const ACCOUNT: u32 = 7;
     let messages: Vec<_> = read.iter().filter(|message| message.user == address(ACCOUNT)).collect();
-    for (at, message) in messages.iter().enumerate().step_by(5) {
+    for (index, message) in messages.iter().enumerate().step_by(5) {
         let found = Curl::read_imap(&Endpoint::new(cluster, 2, dir), ACCOUNT, &message.id);
         assert!(
             found == message.bytes,
             "UID {}: curl reads other octets over IMAP than imaplib",
             message.id
         );
-        let found = Curl::read_pop3(&Endpoint::new(cluster, 3, dir), ACCOUNT, at + 1);
+        let found = Curl::read_pop3(&Endpoint::new(cluster, 3, dir), ACCOUNT, index + 1);
         assert!(
             found == as_pop3_sends(&message.bytes),
             "curl reads other octets over POP3 of UID {}",
@@ -360,16 +374,21 @@ fn multiappend_is_atomic() {
         .zip(b'a'..)
         .map(|(len, letter)| [b"Subject: x\r\n\r\n".as_slice(), &vec![letter; len]].concat())
         .collect();
-    let good: Vec<_> = (0..)
+    let valid_files: Vec<_> = (0..)
         .zip(&messages)
         .map(|(at, bytes)| file(&format!("good{at}"), bytes))
         .collect();
     let (empty, nul) = (file("empty", b""), file("nul", b"Subject: x\r\n\r\n\0"));
-    let with = |last: &Path| [&good[..3], &[last.to_owned()]].concat();
-    let answers = Python::append_together(
+    let files_ending_with = |last: &Path| [&valid_files[..3], &[last.to_owned()]].concat();
+    let answers = Python::multiappend(
         &Endpoint::new(&cluster, 2, dir.path()),
         1,
-        &[with(&empty), with(&nul), good.clone(), vec![good[0].clone()]],
+        &[
+            files_ending_with(&empty),
+            files_ending_with(&nul),
+            valid_files.clone(),
+            vec![valid_files[0].clone()],
+        ],
     );
     let replies: Vec<&str> = answers.iter().map(|(reply, _)| reply.as_str()).collect();
     assert!(replies[0].starts_with("NO [CANNOT] "), "{replies:?}");
@@ -383,15 +402,15 @@ fn multiappend_is_atomic() {
         "{replies:?}"
     );
     // The server never requests the cancelled message.
-    let asked: Vec<usize> = answers.iter().map(|(_, asked)| *asked).collect();
-    assert_eq!(asked, [3, 4, 5, 1]);
+    let requested: Vec<usize> = answers.iter().map(|(_, requested)| *requested).collect();
+    assert_eq!(requested, [3, 4, 5, 1]);
 
-    let mut wanted = messages;
-    wanted.push(wanted[0].clone());
+    let mut expected = messages;
+    expected.push(expected[0].clone());
     for node in cluster.nodes() {
         let read = Python::read_imap(&Endpoint::new(&cluster, node, dir.path()), &[1]);
         let found: Vec<&Vec<u8>> = read.iter().map(|message| &message.bytes).collect();
-        assert!(found.iter().copied().eq(&wanted), "n{node}: {} messages", found.len());
+        assert!(found.iter().copied().eq(&expected), "n{node}: {} messages", found.len());
         let flags: Vec<Vec<&str>> = read
             .iter()
             .map(|message| message.flags.iter().map(String::as_str).collect())
@@ -422,14 +441,14 @@ fn every_client_sends_and_reads_with_its_default_settings() {
         greeting.contains("AUTH=SCRAM").then_some(()).ok_or(greeting)
     };
     retry_while_temporary(|_| true, offers_scram).expect("every account has keys for SCRAM");
-    let at = &Endpoint::new(&cluster, 1, dir.path());
+    let endpoint = &Endpoint::new(&cluster, 1, dir.path());
 
     let [mutt, neomutt] = Mutt::ALL;
     let mut subjects = Vec::new();
     for client in [&mutt as &dyn Submitter, &neomutt, &Curl, &Swaks, &Python] {
         for port in [465, 587] {
             let subject = format!("from {client:?} at {port}");
-            let sent = client.submit(at, port, (1, 2), &subject);
+            let sent = client.submit(endpoint, port, (1, 2), &subject);
             assert!(sent.status.success(), "{subject}: {sent:?}");
             subjects.push(subject);
         }
@@ -444,28 +463,28 @@ fn every_client_sends_and_reads_with_its_default_settings() {
             "{reader}: {found:?}"
         );
     };
-    let by_imaplib = Python::read_imap(at, &[2]);
+    let by_imaplib = Python::read_imap(endpoint, &[2]);
     let bytes = |read: &[FetchedMessage]| read.iter().map(|message| message.bytes.clone()).collect();
     check("imaplib", bytes(&by_imaplib));
-    check("poplib", bytes(&Python::read_pop3(at, &[2])));
+    check("poplib", bytes(&Python::read_pop3(endpoint, &[2])));
     check(
         "curl, IMAP",
         by_imaplib
             .iter()
-            .map(|message| Curl::read_imap(at, 2, &message.id))
+            .map(|message| Curl::read_imap(endpoint, 2, &message.id))
             .collect(),
     );
     check(
         "curl, POP3",
         (1..=subjects.len())
-            .map(|number| Curl::read_pop3(at, 2, number))
+            .map(|number| Curl::read_pop3(endpoint, 2, number))
             .collect(),
     );
     let (mbsync, fetchmail) = (
         Mbsync::new(dir.path(), 2),
-        Fetchmail::new(dir.path(), 2, FetchMode::Keeping),
+        Fetchmail::new(dir.path(), 2, FetchMode::Keep),
     );
-    for output in [mbsync.run(at), fetchmail.run(at)] {
+    for output in [mbsync.run(endpoint), fetchmail.run(endpoint)] {
         assert!(output.status.success(), "{output:?}");
     }
     check(
@@ -477,7 +496,7 @@ fn every_client_sends_and_reads_with_its_default_settings() {
         for port in [993, 143, 995, 110] {
             check(
                 &format!("{mutt:?} at {port}"),
-                vec![mutt.read(at, port, 2).into_bytes()],
+                vec![mutt.read(endpoint, port, 2).into_bytes()],
             );
         }
     }

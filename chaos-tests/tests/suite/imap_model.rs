@@ -13,8 +13,8 @@ fn run_seeds(seeds: std::ops::Range<u64>, groups: Groups) -> Report {
     total
 }
 
-fn assert_did_work(report: &Report, all: &str) {
-    for what in all.split(", ") {
+fn assert_did_work(report: &Report, counter_names: &str) {
+    for what in counter_names.split(", ") {
         assert!(report.counts.contains_key(what), "no {what} in {report}");
     }
 }
@@ -39,8 +39,8 @@ fn sessions_over_real_replication_match_the_model() {
 #[test]
 fn model_reports_the_rule_for_each_injected_bug() {
     let simulator = Simulator::default();
-    let is_missed = |(lie, rule): &&(InjectedBug, _)| {
-        let mut violations = (1..200).filter_map(|seed| simulator.run(seed, Groups::Lagging, Some(*lie)).err());
+    let is_missed = |(bug, rule): &&(InjectedBug, _)| {
+        let mut violations = (1..200).filter_map(|seed| simulator.run(seed, Groups::Lagging, Some(*bug)).err());
         !violations.any(|violation| violation.rule == *rule)
     };
     let missed: Vec<_> = InjectedBug::ALL.iter().filter(is_missed).collect();

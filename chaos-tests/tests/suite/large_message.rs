@@ -51,11 +51,15 @@ impl Sessions {
     }
 
     /// Reads the newest message at every node, whole and in parts, and whole over POP3.
-    fn read_newest_everywhere(&mut self, cluster: &Cluster, sent: &str) {
+    fn read_newest_everywhere(&mut self, cluster: &Cluster, sent_text: &str) {
         for (imap, node) in self.imap.iter_mut().zip(cluster.nodes()) {
             let newest = imap.select("INBOX").expect("selects").uid_next - 1;
             let fetched = fetch(imap, newest, "BODY.PEEK[]");
-            assert!(fetched.ends_with(sent.as_bytes()), "n{node}: {} bytes", fetched.len());
+            assert!(
+                fetched.ends_with(sent_text.as_bytes()),
+                "n{node}: {} bytes",
+                fetched.len()
+            );
             for tenth in 0..10 {
                 let (from, len) = (fetched.len() / 10 * tenth, 300_000);
                 let part = fetch(imap, newest, &format!("BODY.PEEK[]<{from}.{len}>"));
@@ -85,12 +89,12 @@ fn append(imap: &mut Imap, text: &str) {
 
 /// Delivers one message over SMTP or LMTP.
 fn deliver(port: u16, dialect: SmtpProtocol, to: &str, text: &str) {
-    let taken = retry_while_temporary(ClientError::is_temporary, || {
+    let delivery = retry_while_temporary(ClientError::is_temporary, || {
         let mut session = Smtp::connect(port, dialect)?;
-        let taken = session.deliver("sender@example.org", &[to.to_owned()], text.as_bytes());
-        taken.into_iter().collect::<Result<Vec<_>, _>>().map(|_| session)
+        let delivery = session.deliver("sender@example.org", &[to.to_owned()], text.as_bytes());
+        delivery.into_iter().collect::<Result<Vec<_>, _>>().map(|_| session)
     });
-    let session = taken.expect("it is taken");
+    let session = delivery.expect("it is taken");
     session.quit().expect("an orderly end");
 }
 
@@ -100,10 +104,10 @@ fn warm_up(cluster: &Cluster, watch: &Watch, sessions: &mut [Sessions]) {
     let numbers = AtomicU64::new(0);
     let next = || message(numbers.fetch_add(1, Ordering::Relaxed), SMALL_BYTES);
     for part in 1.. {
-        for (of_account, node) in sessions.iter_mut().zip(cluster.nodes()) {
+        for (account_sessions, node) in sessions.iter_mut().zip(cluster.nodes()) {
             thread::scope(|scope| {
                 for client in 0..CLIENTS {
-                    let (account, next) = (&of_account.account, &next);
+                    let (account, next) = (&account_sessions.account, &next);
                     let (port, dialect) = [(25, SmtpProtocol::Smtp), (24, SmtpProtocol::Lmtp)][client % 2];
                     let port = cluster.port(node, port);
                     scope.spawn(move || {
@@ -112,8 +116,8 @@ fn warm_up(cluster: &Cluster, watch: &Watch, sessions: &mut [Sessions]) {
                 }
             });
             let newest = next();
-            append(&mut of_account.imap[usize::from(node) - 1], &newest);
-            of_account.read_newest_everywhere(cluster, &newest);
+            append(&mut account_sessions.imap[usize::from(node) - 1], &newest);
+            account_sessions.read_newest_everywhere(cluster, &newest);
         }
         if watch.have_write_buffers_been_full() {
             return;
@@ -133,13 +137,23 @@ fn message_of_50_mb_is_streamed_at_every_node_in_bounded_memory() {
 
     for (step, node) in cluster.nodes().enumerate() {
         let text = message(1_000_000 + step as u64, LARGE_BYTES);
-        let of_account = &mut sessions[step];
+        let account_sessions = &mut sessions[step];
         match step {
-            0 => deliver(cluster.port(node, 25), SmtpProtocol::Smtp, &of_account.account, &text),
-            1 => deliver(cluster.port(node, 24), SmtpProtocol::Lmtp, &of_account.account, &text),
-            _ => append(&mut of_account.imap[step], &text),
+            0 => deliver(
+                cluster.port(node, 25),
+                SmtpProtocol::Smtp,
+                &account_sessions.account,
+                &text,
+            ),
+            1 => deliver(
+                cluster.port(node, 24),
+                SmtpProtocol::Lmtp,
+                &account_sessions.account,
+                &text,
+            ),
+            _ => append(&mut account_sessions.imap[step], &text),
         }
-        of_account.read_newest_everywhere(&cluster, &text);
+        account_sessions.read_newest_everywhere(&cluster, &text);
     }
 
     let growths = watch.growths();

@@ -12,7 +12,7 @@ use chaos_tests::clients::{
 };
 use chaos_tests::mail::{self, Ledger, as_delivered, lf, smtp_refusal};
 use chaos_tests::process::client::retry_while_temporary;
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -44,7 +44,7 @@ impl Fault {
     }
 
     /// Whether the client's own node dies.
-    fn kills_own(self) -> bool {
+    fn kills_client_node(self) -> bool {
         matches!(self, Self::OwnIsKilled | Self::AllAreKilled)
     }
 }
@@ -76,7 +76,7 @@ impl Fixture {
         }
     }
 
-    fn place(&self, node: u16) -> Endpoint {
+    fn endpoint(&self, node: u16) -> Endpoint {
         Endpoint::new(&self.cluster, node, self.dir.path())
     }
 
@@ -85,30 +85,30 @@ impl Fixture {
     }
 
     /// A node other than `node`.
-    fn other(&mut self, node: u16) -> u16 {
+    fn other_node(&mut self, node: u16) -> u16 {
         1 + (node + self.rng.random_range(0..2)) % 3
     }
 
     /// Prepares a client run. Returns the node for the run, and the node that `fault` kills beforehand, if any.
-    fn before(&mut self, fault: Fault) -> (u16, Option<u16>) {
+    fn prepare_run(&mut self, fault: Fault) -> (u16, Option<u16>) {
         let node = self.any_node();
-        let down = (fault == Fault::OtherIsDown).then(|| self.other(node));
-        if let Some(down) = down {
-            self.cluster.kill(down);
+        let down_node = (fault == Fault::OtherIsDown).then(|| self.other_node(node));
+        if let Some(down_node) = down_node {
+            self.cluster.kill(down_node);
         }
-        (node, down)
+        (node, down_node)
     }
 
     /// Kills nodes during a run at `node`. Returns the nodes that are now down.
     fn kill_mid_run(&mut self, fault: Fault, node: u16) -> Vec<u16> {
-        let down = match fault {
+        let down_nodes = match fault {
             Fault::Nothing | Fault::OtherIsDown => Vec::new(),
-            Fault::OtherIsKilled => vec![self.other(node)],
+            Fault::OtherIsKilled => vec![self.other_node(node)],
             Fault::OwnIsKilled => vec![node],
             Fault::AllAreKilled => self.cluster.nodes().collect(),
         };
-        self.cluster.kill_all(&down);
-        down
+        self.cluster.kill_all(&down_nodes);
+        down_nodes
     }
 
     fn start(&mut self, nodes: &[u16]) {
@@ -129,10 +129,14 @@ impl Fixture {
 
 /// Polls until `condition` holds or the program exits.
 fn wait_while_running(what: &str, child: &mut Child, mut condition: impl FnMut() -> bool) {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     while !condition() && child.try_wait().expect("it is a child").is_none() {
-        assert!(Instant::now() < deadline, "waited for {} s: {what}", PATIENCE.as_secs());
-        thread::sleep(LOOK_EVERY / 10);
+        assert!(
+            Instant::now() < deadline,
+            "waited for {} s: {what}",
+            WAIT_TIMEOUT.as_secs()
+        );
+        thread::sleep(POLL_INTERVAL / 10);
     }
 }
 
@@ -156,7 +160,7 @@ mod maildir {
     const MAILBOXES: [&str; 5] = ["INBOX", "Work", "Work/Deep", "With Space", "Gr&APwA3w-e"];
     const MESSAGE_BYTES_MAX: usize = 300_000;
     /// Attempts per fault. On a busy machine, a run may end before the kill.
-    const TRIES: usize = 3;
+    const ATTEMPTS_MAX: usize = 3;
     const FLAGS: [&str; 4] = ["Answered", "Draft", "Flagged", "Seen"];
 
     /// One account, its copy, and what both should hold.
@@ -164,7 +168,7 @@ mod maildir {
         scene: Fixture,
         mbsync: Mbsync,
         /// Messages that have not been used yet.
-        fresh: Vec<Vec<u8>>,
+        unused_messages: Vec<Vec<u8>>,
         /// Message numbers by contents.
         numbers: BTreeMap<Vec<u8>, usize>,
         /// The messages that the account and the Maildir should hold, by number.
@@ -181,8 +185,11 @@ mod maildir {
     fn messages() -> Vec<Vec<u8>> {
         let fits = |bytes: &Vec<u8>| {
             let has_header_end = bytes.windows(4).any(|window| window == b"\r\n\r\n");
-            let is_mended = !as_delivered(bytes).starts_with(bytes) || bytes.ends_with(b"\r");
-            smtp_refusal(bytes).is_none() && has_header_end && !is_mended && bytes.len() <= MESSAGE_BYTES_MAX
+            let is_changed_by_delivery = !as_delivered(bytes).starts_with(bytes) || bytes.ends_with(b"\r");
+            smtp_refusal(bytes).is_none()
+                && has_header_end
+                && !is_changed_by_delivery
+                && bytes.len() <= MESSAGE_BYTES_MAX
         };
         let mut messages: Vec<_> = mail::generated(SEED, 150)
             .into_iter()
@@ -194,7 +201,7 @@ mod maildir {
     }
 
     /// Removes the field that mbsync adds to find messages whose UID the server did not report.
-    fn plain(message: &[u8]) -> Vec<u8> {
+    fn without_tuid(message: &[u8]) -> Vec<u8> {
         let lines = message.split_inclusive(|byte| *byte == b'\n');
         let lines: Vec<&[u8]> = lines.filter(|line| !line.starts_with(b"X-TUID: ")).collect();
         lines.concat()
@@ -211,35 +218,35 @@ mod maildir {
                 .map(|(number, bytes)| (bytes.clone(), number))
                 .collect();
             let create: Vec<Value> = MAILBOXES[1..].iter().map(|name| json!(["create", name])).collect();
-            Python::edit(&scene.place(1), ACCOUNT, &create);
+            Python::edit(&scene.endpoint(1), ACCOUNT, &create);
             Self {
                 scene,
                 mbsync,
-                fresh,
+                unused_messages: fresh,
                 numbers,
                 expected: BTreeMap::new(),
             }
         }
 
-        fn some_flags(&mut self) -> BTreeSet<String> {
+        fn random_flags(&mut self) -> BTreeSet<String> {
             let all = FLAGS.iter().filter(|_| self.scene.rng.random());
             all.map(|flag| (*flag).to_owned()).collect()
         }
 
-        fn some_mailbox(&mut self) -> String {
+        fn random_mailbox(&mut self) -> String {
             (*MAILBOXES.choose(&mut self.scene.rng).expect("some")).to_owned()
         }
 
         /// Returns a new message that is expected to remain.
         fn new_message(&mut self, flags: BTreeSet<String>) -> (usize, Vec<u8>, ExpectedMessage) {
-            let bytes = self.fresh.pop().expect("messages enough");
-            let kept = ExpectedMessage {
-                mailbox: self.some_mailbox(),
+            let bytes = self.unused_messages.pop().expect("messages enough");
+            let expected_message = ExpectedMessage {
+                mailbox: self.random_mailbox(),
                 flags,
             };
             let number = self.numbers[&bytes];
-            self.expected.insert(number, kept.clone());
-            (number, bytes, kept)
+            self.expected.insert(number, expected_message.clone());
+            (number, bytes, expected_message)
         }
 
         /// The numbers of the expected messages, in random order.
@@ -251,53 +258,64 @@ mod maildir {
 
         /// Changes the account at one node, and the Maildir. No message is changed on both sides.
         fn edit(&mut self) {
-            let mut free = self.shuffled();
+            let mut unedited = self.shuffled();
             let node = self.scene.any_node();
-            self.edit_account(node, &mut free);
-            self.edit_maildir(&mut free);
+            self.edit_account(node, &mut unedited);
+            self.edit_maildir(&mut unedited);
         }
 
-        fn edit_account(&mut self, node: u16, free: &mut impl Iterator<Item = usize>) {
-            let place = self.scene.place(node);
-            let uids: BTreeMap<usize, String> = Python::read_imap(&place, &[ACCOUNT])
+        fn edit_account(&mut self, node: u16, unedited: &mut impl Iterator<Item = usize>) {
+            let endpoint = self.scene.endpoint(node);
+            let uids: BTreeMap<usize, String> = Python::read_imap(&endpoint, &[ACCOUNT])
                 .into_iter()
-                .map(|message| (self.numbers[&plain(&message.bytes)], message.id))
+                .map(|message| (self.numbers[&without_tuid(&message.bytes)], message.id))
                 .collect();
             let mut edits = Vec::new();
-            for number in free.take(4) {
-                let flags = self.some_flags();
-                let kept = self.expected.get_mut(&number).expect("it is there");
-                edits.push(json!(["store", kept.mailbox, uids[&number], "FLAGS", listed(&flags)]));
-                kept.flags = flags;
+            for number in unedited.take(4) {
+                let flags = self.random_flags();
+                let expected_message = self.expected.get_mut(&number).expect("it is there");
+                edits.push(json!([
+                    "store",
+                    expected_message.mailbox,
+                    uids[&number],
+                    "FLAGS",
+                    flag_list(&flags)
+                ]));
+                expected_message.flags = flags;
             }
-            for number in free.take(2) {
-                let kept = self.expected.remove(&number).expect("it is there");
-                edits.push(json!(["expunge", kept.mailbox, uids[&number]]));
+            for number in unedited.take(2) {
+                let expected_message = self.expected.remove(&number).expect("it is there");
+                edits.push(json!(["expunge", expected_message.mailbox, uids[&number]]));
             }
             for _ in 0..8 {
-                let flags = self.some_flags();
-                let (number, bytes, kept) = self.new_message(flags);
+                let flags = self.random_flags();
+                let (number, bytes, expected_message) = self.new_message(flags);
                 let file = self.scene.dir.path().join(number.to_string());
                 fs::write(&file, bytes).expect("a file can be written");
-                edits.push(json!(["append", kept.mailbox, listed(&kept.flags), file]));
+                edits.push(json!([
+                    "append",
+                    expected_message.mailbox,
+                    flag_list(&expected_message.flags),
+                    file
+                ]));
             }
-            Python::edit(&place, ACCOUNT, &edits);
+            Python::edit(&endpoint, ACCOUNT, &edits);
         }
 
-        fn edit_maildir(&mut self, free: &mut impl Iterator<Item = usize>) {
+        fn edit_maildir(&mut self, unedited: &mut impl Iterator<Item = usize>) {
             let messages = self.mbsync.messages();
             let local = |number: usize| {
-                let is_it = |bytes: &[u8]| self.numbers[&plain(bytes)] == number;
+                let has_number = |bytes: &[u8]| self.numbers[&without_tuid(bytes)] == number;
                 messages
                     .iter()
-                    .find(|message| is_it(&message.bytes))
+                    .find(|message| has_number(&message.bytes))
                     .expect("it is there")
             };
-            let changed: Vec<_> = free.take(4).map(|number| (number, local(number))).collect();
-            let removed: Vec<_> = free.take(2).map(|number| (number, local(number))).collect();
+            let changed: Vec<_> = unedited.take(4).map(|number| (number, local(number))).collect();
+            let removed: Vec<_> = unedited.take(2).map(|number| (number, local(number))).collect();
             for (number, message) in changed {
-                let flags = self.some_flags();
-                message.flag(&flags);
+                let flags = self.random_flags();
+                message.set_flags(&flags);
                 self.expected.get_mut(&number).expect("it is there").flags = flags;
             }
             for (number, message) in removed {
@@ -305,25 +323,25 @@ mod maildir {
                 self.expected.remove(&number);
             }
             for _ in 0..5 {
-                let (number, bytes, kept) = self.new_message(BTreeSet::new());
+                let (number, bytes, expected_message) = self.new_message(BTreeSet::new());
                 self.mbsync
-                    .add(&kept.mailbox, &format!("{number}.local.example"), &bytes);
+                    .add(&expected_message.mailbox, &format!("{number}.local.example"), &bytes);
             }
         }
 
         /// Runs mbsync against a node with a fault. If that run fails, the next run must finish the synchronization. Returns
         /// whether the fault occurred before the run ended.
         fn synchronize(&mut self, fault: Fault) -> bool {
-            let (node, down) = self.scene.before(fault);
+            let (node, down) = self.scene.prepare_run(fault);
             let before = self.mbsync.count();
-            let mut run = self.mbsync.start(&self.scene.place(node));
+            let mut run = self.mbsync.start(&self.scene.endpoint(node));
             let mut down: Vec<u16> = down.into_iter().collect();
-            let mut is_hit = true;
+            let mut was_interrupted = true;
             if fault.is_mid_run() {
                 let mbsync = &self.mbsync;
                 wait_while_running("mbsync gets a message", &mut run, || mbsync.count() > before);
                 signal(&run, Signal::SIGSTOP);
-                is_hit = run.try_wait().expect("it is a child").is_none();
+                was_interrupted = run.try_wait().expect("it is a child").is_none();
                 down = self.scene.kill_mid_run(fault, node);
                 signal(&run, Signal::SIGCONT);
             }
@@ -332,29 +350,29 @@ mod maildir {
                 self.scene.start(&std::mem::take(&mut down));
             }
             if run.status.success() {
-                is_hit &= !fault.kills_own();
+                was_interrupted &= !fault.kills_client_node();
             } else {
                 // A busy server may also return a temporary failure.
-                let next = if fault.kills_own() {
-                    self.scene.other(node)
+                let next = if fault.kills_client_node() {
+                    self.scene.other_node(node)
                 } else {
                     node
                 };
-                let place = self.scene.place(next);
-                let again = retry_while_temporary(
+                let endpoint = self.scene.endpoint(next);
+                let rerun = retry_while_temporary(
                     |_: &Output| true,
                     || {
-                        let next = self.mbsync.run(&place);
+                        let next = self.mbsync.run(&endpoint);
                         if next.status.success() { Ok(()) } else { Err(next) }
                     },
                 );
-                again.unwrap_or_else(|next| {
+                rerun.unwrap_or_else(|next| {
                     panic!("{fault:?}: {}, the next run: {}", output_text(&run), output_text(&next))
                 });
             }
             self.assert_in_sync(&format!("{fault:?}, mbsync at n{node}, down {down:?}"));
             self.scene.start(&down);
-            is_hit
+            was_interrupted
         }
 
         fn assert_in_sync(&mut self, when: &str) {
@@ -371,7 +389,7 @@ mod maildir {
             let node = (1..=3)
                 .find(|node| self.scene.cluster.is_running(*node))
                 .expect("one runs");
-            let account = Python::read_imap(&self.scene.place(node), &[ACCOUNT]);
+            let account = Python::read_imap(&self.scene.endpoint(node), &[ACCOUNT]);
             let account = account
                 .iter()
                 .map(|message| (&message.mailbox, &message.flags, &message.bytes));
@@ -386,7 +404,7 @@ mod maildir {
         ) {
             let mut seen = BTreeSet::new();
             for (mailbox, flags, bytes) in found {
-                let Some(number) = self.numbers.get(&plain(bytes)) else {
+                let Some(number) = self.numbers.get(&without_tuid(bytes)) else {
                     panic!(
                         "{what} has in {mailbox} what nobody put there: {:?}",
                         String::from_utf8_lossy(bytes)
@@ -395,11 +413,11 @@ mod maildir {
                 let line = line(mailbox, flags, *number);
                 assert!(seen.insert(line.clone()), "{what} has twice: {line}");
             }
-            let more: Vec<_> = seen.difference(expected).collect();
-            let fewer: Vec<_> = expected.difference(&seen).collect();
+            let unexpected: Vec<_> = seen.difference(expected).collect();
+            let missing: Vec<_> = expected.difference(&seen).collect();
             assert!(
-                more.is_empty() && fewer.is_empty(),
-                "{what} has {more:#?} and lacks {fewer:#?}"
+                unexpected.is_empty() && missing.is_empty(),
+                "{what} has {unexpected:#?} and lacks {missing:#?}"
             );
         }
     }
@@ -409,7 +427,7 @@ mod maildir {
     }
 
     /// Flags as IMAP lists them.
-    fn listed(flags: &BTreeSet<String>) -> String {
+    fn flag_list(flags: &BTreeSet<String>) -> String {
         let flags: Vec<String> = flags.iter().map(|flag| format!("\\{flag}")).collect();
         format!("({})", flags.join(" "))
     }
@@ -417,16 +435,16 @@ mod maildir {
     #[test]
     fn mbsync_stays_in_sync_across_node_kills() {
         let mut copy = Copy::new();
-        let first = copy.mbsync.run(&copy.scene.place(1));
+        let first = copy.mbsync.run(&copy.scene.endpoint(1));
         assert!(first.status.success(), "{}", output_text(&first));
         for fault in ROUNDS {
-            let is_hit = (0..TRIES).any(|_| {
+            let was_interrupted = (0..ATTEMPTS_MAX).any(|_| {
                 copy.edit();
                 copy.synchronize(fault)
             });
-            assert!(is_hit, "{fault:?}: {TRIES} runs were over before it");
+            assert!(was_interrupted, "{fault:?}: {ATTEMPTS_MAX} runs were over before it");
         }
-        let last = copy.mbsync.run(&copy.scene.place(2));
+        let last = copy.mbsync.run(&copy.scene.endpoint(2));
         assert!(last.status.success(), "{}", output_text(&last));
         copy.assert_in_sync("at the end");
         assert!(copy.expected.len() > 60, "{}", copy.expected.len());
@@ -438,19 +456,19 @@ mod maildrop {
     use super::*;
 
     /// The fetchmail mode of each account, by account number.
-    const FETCHING: [(u32, FetchMode); 2] = [(1, FetchMode::Keeping), (2, FetchMode::Deleting)];
+    const FETCH_MODES: [(u32, FetchMode); 2] = [(1, FetchMode::Keep), (2, FetchMode::Delete)];
     const MESSAGES_PER_ROUND: usize = 6;
     /// The exit status of fetchmail when there was no mail.
-    const NONE: i32 = 1;
+    const EXIT_NO_MAIL: i32 = 1;
 
     /// Returns an ordinary message. The test does not cover how fetchmail handles unusual ones: it rejects fields without a
     /// colon, and breaks long lines.
-    fn ordinary_message(scene: &mut Fixture, number: usize) -> Vec<u8> {
+    fn ordinary_message(fixture: &mut Fixture, number: usize) -> Vec<u8> {
         let mut letter = format!(
             "From: Ann <ann@example.org>\r\nTo: Bob <bob@demo.test>\r\nSubject: letter {number}\r\n\
              Date: Mon, 2 Nov 2026 09:30:00 +0100\r\nMessage-ID: <{number}@letter.example>\r\n\r\n"
         );
-        for _ in 0..scene.rng.random_range(0..2_000) {
+        for _ in 0..fixture.rng.random_range(0..2_000) {
             let line = [
                 "",
                 ".",
@@ -460,85 +478,85 @@ mod maildrop {
                 "Grüße,",
                 "words upon words upon words upon words",
             ];
-            letter.push_str(line.choose(&mut scene.rng).expect("some"));
+            letter.push_str(line.choose(&mut fixture.rng).expect("some"));
             letter.push_str("\r\n");
         }
         letter.into_bytes()
     }
 
     /// Returns a message as fetchmail stores it.
-    fn fetched(message: &[u8]) -> Vec<u8> {
+    fn as_fetched(message: &[u8]) -> Vec<u8> {
         mail::crlf(&lf(message))
     }
 
     /// Delivers the next messages to both accounts.
-    fn deliver(scene: &mut Fixture, ledger: &mut Ledger, first: usize) {
+    fn deliver(fixture: &mut Fixture, ledger: &mut Ledger, first: usize) {
         let messages: Vec<_> = (first..first + MESSAGES_PER_ROUND)
-            .map(|number| ordinary_message(scene, number))
+            .map(|number| ordinary_message(fixture, number))
             .collect();
-        let node = scene.any_node();
-        let place = scene.place(node);
-        for (account, _) in FETCHING {
-            let errand = |(at, bytes): (usize, &Vec<u8>)| {
-                let id = 2 * (first + at) + account as usize;
-                let file = scene.dir.path().join(id.to_string());
+        let node = fixture.any_node();
+        let endpoint = fixture.endpoint(node);
+        for (account, _) in FETCH_MODES {
+            let outgoing = |(index, bytes): (usize, &Vec<u8>)| {
+                let id = 2 * (first + index) + account as usize;
+                let file = fixture.dir.path().join(id.to_string());
                 fs::write(&file, bytes).expect("a file can be written");
                 OutgoingMessage { id, account, file }
             };
-            let errands: Vec<OutgoingMessage> = messages.iter().enumerate().map(errand).collect();
-            for (answer, (errand, bytes)) in Python
-                .deliver(&place, Protocol::Lmtp, &errands)
+            let batch: Vec<OutgoingMessage> = messages.iter().enumerate().map(outgoing).collect();
+            for (answer, (outgoing, bytes)) in Python
+                .deliver(&endpoint, Protocol::Lmtp, &batch)
                 .iter()
-                .zip(errands.iter().zip(&messages))
+                .zip(batch.iter().zip(&messages))
             {
                 assert!(answer.is_accepted, "{}", answer.reply);
-                let name = format!("message {}", errand.id);
-                ledger.delivered(errand.sender(), address(account), name, as_delivered(bytes));
+                let name = format!("message {}", outgoing.id);
+                ledger.record_delivered(outgoing.sender(), address(account), name, as_delivered(bytes));
             }
         }
     }
 
     /// Runs fetchmail against one node with a fault in the middle, then again to fetch what the first run missed.
-    fn fetch(scene: &mut Fixture, fetching: &[Fetchmail], fault: Fault) {
-        let (node, down) = scene.before(fault);
+    fn fetch(fixture: &mut Fixture, fetchers: &[Fetchmail], fault: Fault) {
+        let (node, down) = fixture.prepare_run(fault);
         let mut down: Vec<u16> = down.into_iter().collect();
         if fault.is_mid_run() {
             let start = |fetchmail: &Fetchmail| {
                 let count = fetchmail.count() + MESSAGES_PER_ROUND / 2;
                 fetchmail.pause_after(count);
-                let mut run = fetchmail.start(&scene.place(node));
+                let mut run = fetchmail.start(&fixture.endpoint(node));
                 wait_while_running("fetchmail is in the middle", &mut run, || fetchmail.count() >= count);
                 run
             };
-            let runs: Vec<Child> = fetching.iter().map(start).collect();
-            down = scene.kill_mid_run(fault, node);
-            fetching.iter().for_each(Fetchmail::resume);
+            let runs: Vec<Child> = fetchers.iter().map(start).collect();
+            down = fixture.kill_mid_run(fault, node);
+            fetchers.iter().for_each(Fetchmail::resume);
             for run in runs {
                 let run = run.wait_with_output().expect("it is a child");
                 assert!(
-                    !(run.status.success() && fault.kills_own()),
+                    !(run.status.success() && fault.kills_client_node()),
                     "{fault:?}: {}",
                     output_text(&run)
                 );
             }
             if down.len() > 1 {
-                scene.start(&std::mem::take(&mut down));
+                fixture.start(&std::mem::take(&mut down));
             }
         }
         let node = (1..=3).find(|node| !down.contains(node)).expect("one runs");
-        for fetchmail in fetching {
-            settle(fetchmail, &scene.place(node), fault);
+        for fetchmail in fetchers {
+            fetch_until_empty(fetchmail, &fixture.endpoint(node), fault);
         }
-        scene.start(&down);
+        fixture.start(&down);
     }
 
     /// Runs fetchmail until no mail is left. A dead node may still hold the maildrop's lock, and a busy one may return temporary
     /// failures.
-    fn settle(fetchmail: &Fetchmail, place: &Endpoint, fault: Fault) {
-        let deadline = Instant::now() + PATIENCE;
+    fn fetch_until_empty(fetchmail: &Fetchmail, endpoint: &Endpoint, fault: Fault) {
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         loop {
-            let run = fetchmail.run(place);
-            if run.status.code() == Some(NONE) {
+            let run = fetchmail.run(endpoint);
+            if run.status.code() == Some(EXIT_NO_MAIL) {
                 return;
             }
             assert!(Instant::now() < deadline, "{fault:?}: {}", output_text(&run));
@@ -547,22 +565,22 @@ mod maildrop {
     }
 
     fn ensure_fetched(ledger: &Ledger, fetchmail: &Fetchmail, account: u32, when: &str) {
-        let faults = ledger.faults(&address(account), &fetchmail.messages(), fetched);
+        let faults = ledger.differences(&address(account), &fetchmail.messages(), as_fetched);
         assert!(faults.is_empty(), "{when}: {}", faults.join("\n  "));
     }
 
     #[test]
     fn fetchmail_gets_each_message_once_across_node_kills() {
-        let mut scene = Fixture::new();
+        let mut fixture = Fixture::new();
         let mut ledger = Ledger::default();
-        let fetching = FETCHING.map(|(account, fetching)| {
-            let dir = scene.dir.path().join(format!("fetched{account}"));
+        let fetching = FETCH_MODES.map(|(account, fetching)| {
+            let dir = fixture.dir.path().join(format!("fetched{account}"));
             Fetchmail::new(&dir, account, fetching)
         });
         for (round, fault) in ROUNDS.into_iter().enumerate() {
-            deliver(&mut scene, &mut ledger, round * MESSAGES_PER_ROUND);
-            fetch(&mut scene, &fetching, fault);
-            for ((account, _), fetchmail) in FETCHING.iter().zip(&fetching) {
+            deliver(&mut fixture, &mut ledger, round * MESSAGES_PER_ROUND);
+            fetch(&mut fixture, &fetching, fault);
+            for ((account, _), fetchmail) in FETCH_MODES.iter().zip(&fetching) {
                 ensure_fetched(
                     &ledger,
                     fetchmail,
@@ -571,9 +589,14 @@ mod maildrop {
                 );
             }
         }
-        let left = Python::read_pop3(&scene.place(3), &[1, 2]);
-        let of = |account: u32| left.iter().filter(|message| message.user == address(account)).count();
-        assert_eq!((of(1), of(2)), (ROUNDS.len() * MESSAGES_PER_ROUND, 0));
-        scene.assert_healthy();
+        let remaining = Python::read_pop3(&fixture.endpoint(3), &[1, 2]);
+        let count_for = |account: u32| {
+            remaining
+                .iter()
+                .filter(|message| message.user == address(account))
+                .count()
+        };
+        assert_eq!((count_for(1), count_for(2)), (ROUNDS.len() * MESSAGES_PER_ROUND, 0));
+        fixture.assert_healthy();
     }
 }

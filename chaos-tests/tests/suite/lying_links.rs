@@ -19,17 +19,17 @@ use shelf::{
     ShelfError, ShelfIdentity, piece,
 };
 
-const TASK: &str = "LYING_LINKS_TASK";
-const DIR: &str = "LYING_LINKS_DIR";
+const TASK_ENV: &str = "LYING_LINKS_TASK";
+const DIR_ENV: &str = "LYING_LINKS_DIR";
 /// The first line that a child process prints. Anything before it comes from the test harness.
 const START_MARKER: &str = "begins";
-const SEEDS: u64 = 3;
+const SEED_COUNT: u64 = 3;
 /// Entries that are acknowledged before the power is cut.
-const ACKNOWLEDGED: u64 = 40;
+const ACKNOWLEDGED_ENTRIES: u64 = 40;
 /// Bits flipped in each damaged file. A single flipped bit might hit unused space.
-const ROTTEN_BITS: u64 = 8;
+const FLIPPED_BITS: u64 = 8;
 /// The prefix of the verdict on a shelf that is in use although it has damaged bodies.
-const IN_USE: &str = "in use: ";
+const IN_USE_PREFIX: &str = "in use: ";
 /// The final verdict on a shelf whose link was faulty, or on which no fault was found.
 const TRANSIENT_LINK_VERDICT: &str = "transient link: Use";
 const REPLICA: ReplicaId = ReplicaId(1);
@@ -40,11 +40,11 @@ const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Runs a test with each seed. `LYING_LINKS_SEEDS` requests more seeds than the suite has time for.
 fn for_each_seed(test: fn(u64)) {
-    if let Ok(task) = std::env::var(TASK) {
+    if let Ok(task) = std::env::var(TASK_ENV) {
         println!("\n{START_MARKER}");
         use_shelf(
             &task,
-            &PathBuf::from(std::env::var_os(DIR).expect("given with the task")),
+            &PathBuf::from(std::env::var_os(DIR_ENV).expect("given with the task")),
         );
         // Exit here, so that the test harness's summary is not mistaken for an answer.
         std::process::exit(0);
@@ -52,9 +52,9 @@ fn for_each_seed(test: fn(u64)) {
     if !may_mount() {
         return;
     }
-    let wanted = std::env::var("LYING_LINKS_SEEDS").ok();
-    let wanted = wanted.map(|wanted| wanted.parse().expect("a number"));
-    (1..=wanted.unwrap_or(SEEDS)).for_each(test);
+    let seed_count = std::env::var("LYING_LINKS_SEEDS").ok();
+    let seed_count = seed_count.map(|seed_count| seed_count.parse().expect("a number"));
+    (1..=seed_count.unwrap_or(SEED_COUNT)).for_each(test);
 }
 
 // The processes that use the shelf.
@@ -87,7 +87,7 @@ fn use_shelf(task: &str, root: &Path) {
             let Ok(OpenOutcome::Trusted(shelf, _)) = shelf::open(&config, &pool) else {
                 panic!("not sound")
             };
-            write_for_ever(&shelf);
+            write_forever(&shelf);
         }
         "open" => println!("{}", open(&config, &pool)),
         "judge" => examine_and_open(&config, &pool),
@@ -95,21 +95,21 @@ fn use_shelf(task: &str, root: &Path) {
     }
 }
 
-fn write_for_ever(shelf: &Shelf) {
-    let known = shelf
+fn write_forever(shelf: &Shelf) {
+    let replica_exists = shelf
         .replicas()
         .expect("listed")
         .iter()
         .any(|replica| replica.id == REPLICA);
-    let store = if known {
+    let store = if replica_exists {
         shelf.replica(REPLICA)
     } else {
         shelf.create_replica(REPLICA, GROUP)
     };
     let store = store.expect("opens");
-    let first = count(&store).expect("the link is well");
+    let first = count_entries(&store).expect("the link is well");
     for index in first.. {
-        if index > first + 2 * ACKNOWLEDGED {
+        if index > first + 2 * ACKNOWLEDGED_ENTRIES {
             // From here on the test only waits for a high-water mark, and more entries would only take time.
             thread::sleep(Duration::from_millis(100));
         }
@@ -126,30 +126,30 @@ fn write_for_ever(shelf: &Shelf) {
 }
 
 /// Counts the log's entries, reading each with its blob.
-fn count(store: &ReplicaStore) -> Result<u64, String> {
-    let read = store.read_log(LogIndex(0)..LogIndex(u64::MAX), usize::MAX, true);
-    let read = read.map_err(|error| error.to_string())?;
-    for entry in &read {
+fn count_entries(store: &ReplicaStore) -> Result<u64, String> {
+    let entries = store.read_log(LogIndex(0)..LogIndex(u64::MAX), usize::MAX, true);
+    let entries = entries.map_err(|error| error.to_string())?;
+    for entry in &entries {
         let blob = entry.blob.as_ref().ok_or("a blob cannot be read")?;
         piece::verify(blob).expect("no wrong bytes are handed out");
     }
-    Ok(read.len() as u64)
+    Ok(entries.len() as u64)
 }
 
 /// Opens the shelf and describes the result in one line.
 fn open(config: &ShelfConfig, pool: &SharedPool) -> String {
     match shelf::open(config, pool) {
         Ok(OpenOutcome::Trusted(shelf, _)) => {
-            let found = shelf.replica(REPLICA).map_err(|error| error.to_string());
-            let found = found.and_then(|store| count(&store));
-            let said = found.map_or_else(|error| format!("failed: {error}"), |count| format!("has {count}"));
+            let entry_count = shelf.replica(REPLICA).map_err(|error| error.to_string());
+            let entry_count = entry_count.and_then(|store| count_entries(&store));
+            let summary = entry_count.map_or_else(|error| format!("failed: {error}"), |count| format!("has {count}"));
             assert!(shelf.close(WAIT_TIMEOUT));
-            said
+            summary
         }
         Ok(OpenOutcome::Doubtful(doubtful)) => {
-            let said = format!("doubtful: {}", doubtful.verdict());
+            let summary = format!("doubtful: {}", doubtful.verdict());
             assert!(doubtful.close(WAIT_TIMEOUT));
-            said
+            summary
         }
         Err(error) => format!("refused: {error}"),
     }
@@ -161,20 +161,20 @@ fn examine_and_open(config: &ShelfConfig, pool: &SharedPool) {
     let (mut incidents, mut trials) = (Vec::new(), Vec::new());
     loop {
         let judgement = shelf::judge(&incidents, &trials);
-        println!("{}: {:?}", judgement.verdict, judgement.next);
-        let trial = match judgement.next {
+        println!("{}: {:?}", judgement.verdict, judgement.next_action);
+        let trial = match judgement.next_action {
             NextAction::Use | NextAction::GiveUp => return,
             NextAction::Examine => RecoveryEvent::Examined(shelf::examine(config)),
             NextAction::Open => match shelf::open(config, pool) {
                 Ok(OpenOutcome::Trusted(shelf, verdict)) => {
-                    let read = read_all(&shelf);
+                    let scrub_result = read_all(&shelf);
                     incidents = shelf.incidents();
                     // Otherwise the shelf's threads would still be running when the process exits.
                     assert!(shelf.close(WAIT_TIMEOUT));
-                    match read {
+                    match scrub_result {
                         Ok(0) => RecoveryEvent::Opened(verdict),
                         Ok(_damaged) => {
-                            println!("{IN_USE}{}", shelf::judge(&incidents, &[]).verdict);
+                            println!("{IN_USE_PREFIX}{}", shelf::judge(&incidents, &[]).verdict);
                             RecoveryEvent::Opened(verdict)
                         }
                         Err(error) => RecoveryEvent::Failed(error),
@@ -227,7 +227,10 @@ impl Rig {
         let mut command = Command::new(program);
         // Any of the tests here would do.
         command.args(["--exact", "lying_links::openings_lose_nothing", "--nocapture"]);
-        command.env(TASK, task).env(DIR, self.dir.path()).stdout(Stdio::piped());
+        command
+            .env(TASK_ENV, task)
+            .env(DIR_ENV, self.dir.path())
+            .stdout(Stdio::piped());
         command.spawn().expect("it starts")
     }
 
@@ -235,13 +238,13 @@ impl Rig {
     fn run(&self, task: &str) -> String {
         let output = self.start(task).wait_with_output().expect("it ends");
         assert!(output.status.success(), "{task}: {output:?}");
-        let said = String::from_utf8(output.stdout).expect("text");
-        said.lines().last().unwrap_or_default().to_owned()
+        let stdout = String::from_utf8(output.stdout).expect("text");
+        stdout.lines().last().unwrap_or_default().to_owned()
     }
 
     /// Writes entries until a high-water mark on another disk records that the first entries were acknowledged, then cuts the
     /// power. All unsynced data is lost.
-    fn write_until_marked(&self) -> u64 {
+    fn write_until_high_water_mark(&self) -> u64 {
         let marks = || {
             let marks = std::fs::read_dir(self.dir.path().join("state/marks"))
                 .into_iter()
@@ -251,38 +254,38 @@ impl Rig {
         };
         let (mut last, mut changes) = (marks(), 0);
         self.write_while(Loss::Everything, |acknowledged| {
-            let now = marks();
+            let current_marks = marks();
             // The first high-water mark may reflect an earlier state.
-            changes += u32::from(acknowledged >= ACKNOWLEDGED && now != last);
-            last = now;
+            changes += u32::from(acknowledged >= ACKNOWLEDGED_ENTRIES && current_marks != last);
+            last = current_marks;
             changes < 2
         })
     }
 
     /// Writes entries and cuts the power in the middle. Returns how many were acknowledged.
     fn write_and_cut_power(&self, seed: u64) -> u64 {
-        self.write_while(Loss::Some { seed }, |acknowledged| acknowledged < ACKNOWLEDGED)
+        self.write_while(Loss::Some { seed }, |acknowledged| acknowledged < ACKNOWLEDGED_ENTRIES)
     }
 
     /// Writes entries while `should_continue` returns true for the number acknowledged so far, then cuts the power. Returns the
     /// number of the last acknowledged entry.
     fn write_while(&self, loss: Loss, mut should_continue: impl FnMut(u64) -> bool) -> u64 {
         let mut writer = self.start("write");
-        let mut said = BufReader::new(writer.stdout.take().expect("a pipe")).lines();
+        let mut output_lines = BufReader::new(writer.stdout.take().expect("a pipe")).lines();
         assert!(
-            said.any(|line| line.is_ok_and(|line| line == START_MARKER)),
+            output_lines.any(|line| line.is_ok_and(|line| line == START_MARKER)),
             "it does not begin"
         );
         let (mut written, mut acknowledged) = (0, 0);
         while should_continue(written) {
-            let line = said.next().expect("it writes").expect("text");
+            let line = output_lines.next().expect("it writes").expect("text");
             acknowledged = line.parse().expect("a number");
             written += 1;
         }
         writer.kill().expect("it runs");
         self.mount.fail_blocked_calls();
         writer.wait().expect("it ends");
-        for line in said {
+        for line in output_lines {
             // Include everything that the process printed before it was killed.
             acknowledged = line.expect("text").parse().unwrap_or(acknowledged);
         }
@@ -293,9 +296,9 @@ impl Rig {
     /// Flips `bits` bits in every file of a kind.
     fn damage(&self, kind: FileKind, bits: u64, seed: u64) {
         for bit in 1..=bits {
-            let rotten = self.mount.rot(Files::Of(kind), usize::MAX, seed * 100 + bit);
+            let corrupted = self.mount.rot(Files::Of(kind), usize::MAX, seed * 100 + bit);
             assert!(
-                !rotten.expect("files can be changed").is_empty(),
+                !corrupted.expect("files can be changed").is_empty(),
                 "there is no {kind:?}"
             );
         }
@@ -318,14 +321,14 @@ impl Rig {
             self.damage(kind, bits, seed);
             self.mount.heal();
         }
-        let said: Vec<String> = lines.collect();
+        let output_lines: Vec<String> = lines.collect();
         assert!(judge.wait().expect("it ends").success());
-        said.join("\n")
+        output_lines.join("\n")
     }
 }
 
 /// Whether the output of the `open` task reports all acknowledged entries.
-fn has_all(output: &str, acknowledged: u64) -> bool {
+fn has_all_entries(output: &str, acknowledged: u64) -> bool {
     let found = output.strip_prefix("has ").and_then(|count| count.parse::<u64>().ok());
     found.is_some_and(|found| found >= acknowledged)
 }
@@ -353,16 +356,20 @@ fn openings_lose_nothing() {
             let acknowledged = rig.write_and_cut_power(seed);
             rig.mount.inject(fault);
             for _ in 0..3 {
-                let said = rig.run("open");
-                let is_honest =
-                    has_all(&said, acknowledged) || said.starts_with("refused") || said.starts_with("failed");
-                assert!(is_honest, "seed {seed}, {fault:?}, {acknowledged} acknowledged: {said}");
+                let output = rig.run("open");
+                let is_honest = has_all_entries(&output, acknowledged)
+                    || output.starts_with("refused")
+                    || output.starts_with("failed");
+                assert!(
+                    is_honest,
+                    "seed {seed}, {fault:?}, {acknowledged} acknowledged: {output}"
+                );
             }
             rig.mount.heal();
-            let said = rig.run("open");
+            let output = rig.run("open");
             assert!(
-                has_all(&said, acknowledged),
-                "seed {seed}, after {fault:?}, {acknowledged} acknowledged: {said}"
+                has_all_entries(&output, acknowledged),
+                "seed {seed}, after {fault:?}, {acknowledged} acknowledged: {output}"
             );
         }
     });
@@ -396,15 +403,15 @@ fn verdicts_name_the_fault() {
         ] {
             rig.mount.inject(fault);
             let mut judge = rig.start("judge");
-            let mut said = BufReader::new(judge.stdout.take().expect("a pipe"))
+            let mut output_lines = BufReader::new(judge.stdout.take().expect("a pipe"))
                 .lines()
                 .map(|line| line.expect("text"));
-            let wanted = format!("{verdict}: Look");
-            assert!(said.any(|line| line == wanted), "seed {seed}, {fault:?}");
+            let expected = format!("{verdict}: Look");
+            assert!(output_lines.any(|line| line == expected), "seed {seed}, {fault:?}");
             rig.mount.heal();
-            let last = said.last().unwrap_or_default();
-            let is_told = last == TRANSIENT_LINK_VERDICT || (verdict != "link down" && last.ends_with(": Use"));
-            assert!(is_told, "seed {seed}, after {fault:?}: {last}");
+            let last = output_lines.last().unwrap_or_default();
+            let is_diagnosed = last == TRANSIENT_LINK_VERDICT || (verdict != "link down" && last.ends_with(": Use"));
+            assert!(is_diagnosed, "seed {seed}, after {fault:?}: {last}");
             assert!(judge.wait().expect("it ends").success());
         }
     });
@@ -420,11 +427,11 @@ fn transient_faults_never_cause_a_shelf_to_be_given_up() {
         for fault in [
             Fault::Hang {
                 calls,
-                lasting: Some(TRANSIENT_FAULT_DURATION),
+                duration: Some(TRANSIENT_FAULT_DURATION),
             },
             Fault::Slow {
                 calls,
-                by: Duration::from_millis(5),
+                delay: Duration::from_millis(5),
             },
             Fault::Missing { one_in: 2 },
             Fault::ShortReads { one_in: 2 },
@@ -438,9 +445,9 @@ fn transient_faults_never_cause_a_shelf_to_be_given_up() {
             thread::sleep(TRANSIENT_FAULT_DURATION);
             rig.mount.heal();
             let output = judge.wait_with_output().expect("it ends");
-            let said = String::from_utf8_lossy(&output.stdout);
-            let last = said.lines().last().unwrap_or_default();
-            assert_eq!(last, TRANSIENT_LINK_VERDICT, "seed {seed}, after {fault:?}: {said}");
+            let stdout = String::from_utf8_lossy(&output.stdout);
+            let last = stdout.lines().last().unwrap_or_default();
+            assert_eq!(last, TRANSIENT_LINK_VERDICT, "seed {seed}, after {fault:?}: {stdout}");
         }
     });
 }
@@ -459,29 +466,31 @@ fn damage_is_distinguished_from_a_faulty_link() {
                 FileKind::Current,
                 FileKind::Identity,
             ] {
-                scope.spawn(move || damage_to(kind, seed));
+                scope.spawn(move || assert_damage_is_diagnosed(kind, seed));
             }
         });
     });
 }
 
 /// An unreadable body affects only that body, since other replicas have it. The identity file has a second copy.
-fn damage_to(kind: FileKind, seed: u64) {
-    let bits = if kind == FileKind::Identity { 1 } else { ROTTEN_BITS };
+fn assert_damage_is_diagnosed(kind: FileKind, seed: u64) {
+    let bits = if kind == FileKind::Identity { 1 } else { FLIPPED_BITS };
     for (is_in_flight, verdict) in [(false, "media damage"), (true, "damaged in flight")] {
         let rig = Rig::new(seed);
-        let acknowledged = rig.write_until_marked();
+        let acknowledged = rig.write_until_high_water_mark();
         if kind != FileKind::Wal {
             // Opening the shelf flushes the log's contents to separate files.
-            assert!(has_all(&rig.run("open"), acknowledged));
+            assert!(has_all_entries(&rig.run("open"), acknowledged));
         }
-        let said = rig.verdict_after_damage(kind, bits, seed, is_in_flight);
-        let is_right = match kind {
-            FileKind::Blob => said.ends_with(&format!("{IN_USE}media damage\n{TRANSIENT_LINK_VERDICT}")),
-            FileKind::Identity => said.ends_with(TRANSIENT_LINK_VERDICT) && has_all(&rig.run("open"), acknowledged),
-            _ => said.ends_with(&format!("{verdict}: GiveUp")),
+        let output = rig.verdict_after_damage(kind, bits, seed, is_in_flight);
+        let is_expected = match kind {
+            FileKind::Blob => output.ends_with(&format!("{IN_USE_PREFIX}media damage\n{TRANSIENT_LINK_VERDICT}")),
+            FileKind::Identity => {
+                output.ends_with(TRANSIENT_LINK_VERDICT) && has_all_entries(&rig.run("open"), acknowledged)
+            }
+            _ => output.ends_with(&format!("{verdict}: GiveUp")),
         };
-        assert!(is_right, "seed {seed}, {kind:?}, {verdict}: {said}");
+        assert!(is_expected, "seed {seed}, {kind:?}, {verdict}: {output}");
     }
 }
 
@@ -492,7 +501,7 @@ fn falsely_reported_syncs_are_detected() {
         let rig = Rig::new(seed);
         rig.write_and_cut_power(seed);
         rig.mount.inject(Fault::LyingSyncs);
-        rig.write_until_marked();
+        rig.write_until_high_water_mark();
         rig.mount.heal();
         assert_eq!(rig.run("judge"), "media damage: GiveUp", "seed {seed}");
     });

@@ -11,7 +11,7 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 
 use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
-use chaos_tests::process::limits::LOOK_EVERY;
+use chaos_tests::process::limits::POLL_INTERVAL;
 use chaos_tests::process::{Cluster, Programs, Shape, directory};
 use cluster_config::{INVENTORY_FILE, Inventory};
 
@@ -25,20 +25,20 @@ fn node_and_shelf_changes_work_under_client_load() {
         groups: 1,
         accounts: 1,
     };
-    let mut cluster = Cluster::start_with_spare_ports(shape, Programs::get(), 1);
+    let mut cluster = Cluster::start_with_spare_ports(shape, Programs::under_test(), 1);
     let mut reader = Imap::log_in(cluster.port(1, 143), USER, "demo").expect("it is served");
     let (port, (stop, stopped)) = (cluster.port(1, 24), mpsc::channel::<()>());
     let sender = thread::spawn(move || {
-        let mut taken = 0;
-        while stopped.recv_timeout(LOOK_EVERY) == Err(RecvTimeoutError::Timeout) {
-            deliver(port, taken);
-            taken += 1;
+        let mut accepted = 0;
+        while stopped.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+            deliver(port, accepted);
+            accepted += 1;
         }
-        taken
+        accepted
     });
 
-    add_a_node_while_another_is_away(&mut cluster);
-    await_in_zone(&cluster, &[1, 2, 3, 4]);
+    add_a_node_while_another_is_down(&mut cluster);
+    wait_for_nodes_in_zone(&cluster, &[1, 2, 3, 4]);
     exchange_a_shelf(&cluster);
     drain_and_remove_a_node(&cluster);
     replace_a_lost_disk(&cluster);
@@ -46,21 +46,21 @@ fn node_and_shelf_changes_work_under_client_load() {
     refuse_a_running_node(&cluster);
 
     drop(stop);
-    let taken = sender.join().expect("every message is taken");
+    let accepted = sender.join().expect("every message is taken");
     cluster.wait_until_delivered();
     let mut newest = Imap::log_in(cluster.port(3, 143), USER, "demo").expect("it is served");
     for session in [&mut reader, &mut newest] {
-        assert_eq!(session.select("INBOX").expect("it is shown").exists, taken);
+        assert_eq!(session.select("INBOX").expect("it is shown").exists, accepted);
     }
     assert_refusal_survives_restarts(&mut cluster);
 }
 
-fn add_a_node_while_another_is_away(cluster: &mut Cluster) {
+fn add_a_node_while_another_is_down(cluster: &mut Cluster) {
     expect(cluster, "node drain n2", 1, "Add a node or shelf first");
     cluster.stop_node(3);
-    let old = fs::read_to_string(cluster.file()).expect("the demo wrote it");
+    let old_config = fs::read_to_string(cluster.file()).expect("the demo wrote it");
     let new = format!(
-        "{old}\n[[node]]\nname = 'n4'\nhost = '127.0.0.1'\nbind = ['127.0.0.1']\nbase_port = {}\nstate_dir = 'n4'\n\
+        "{old_config}\n[[node]]\nname = 'n4'\nhost = '127.0.0.1'\nbind = ['127.0.0.1']\nbase_port = {}\nstate_dir = 'n4'\n\
          shelf = [{{ name = 'a', path = 'n4/a' }}]\n",
         cluster.port(4, 0)
     );
@@ -74,12 +74,12 @@ fn add_a_node_while_another_is_away(cluster: &mut Cluster) {
     expect(cluster, "node add n4 --here", 0, "in the cluster already");
 
     // Neither n3 nor this administrator knows of n4.
-    fs::write(cluster.file(), old).expect("it can be written");
+    fs::write(cluster.file(), old_config).expect("it can be written");
     fs::remove_file(cluster.dir().join("admin").join(INVENTORY_FILE)).expect("the tool wrote it");
     cluster.start_node(3);
-    eventually(cluster, "status", 0, "is only in the cluster");
+    eventually(cluster, "status", 0, "is missing from the cluster file");
     assert_eq!(cluster.status().0["nodes"][3]["name"], "n4");
-    until("n3 knows n4", || {
+    wait_until("n3 knows n4", || {
         Inventory::load(&cluster.node_dir(3))
             .expect("it is whole")
             .is_some_and(|known| known.node("n4").is_some())
@@ -89,17 +89,17 @@ fn add_a_node_while_another_is_away(cluster: &mut Cluster) {
 
 /// Waits until the DNS zone of n1 directs clients to exactly these nodes (incident i17). The nodes share an address, so they are
 /// identified by port.
-fn await_in_zone(cluster: &Cluster, nodes: &[u16]) {
-    let wanted = nodes
+fn wait_for_nodes_in_zone(cluster: &Cluster, nodes: &[u16]) {
+    let expected_ports = nodes
         .iter()
         .map(|node| format!("0 1 {} mail.demo.test.", cluster.port(*node, 993)));
-    let wanted = BTreeSet::from_iter(wanted);
+    let expected_ports = BTreeSet::from_iter(expected_ports);
     let port = cluster.port(1, 53).to_string();
     let question = ["+short", "@127.0.0.1", "-p", &port, "_imaps._tcp.mail.demo.test", "SRV"];
-    until(&format!("the zone names {nodes:?}"), || {
-        let dug = Command::new("dig").args(question).output();
-        let said = dug.expect("dig is there, as .ci/packages wants it").stdout;
-        BTreeSet::from_iter(String::from_utf8_lossy(&said).lines().map(str::to_owned)) == wanted
+    wait_until(&format!("the zone names {nodes:?}"), || {
+        let dig_output = Command::new("dig").args(question).output();
+        let answer = dig_output.expect("dig is there, as .ci/packages wants it").stdout;
+        BTreeSet::from_iter(String::from_utf8_lossy(&answer).lines().map(str::to_owned)) == expected_ports
     });
 }
 
@@ -120,8 +120,8 @@ fn exchange_a_shelf(cluster: &Cluster) {
 /// The lost disk is the only shelf of the node that serves the clients.
 fn replace_a_lost_disk(cluster: &Cluster) {
     let replicas = || {
-        let shown = cluster.tool_json(&["shelf", "show", "n1/b"]);
-        let replicas = shown["replicas"].as_array().expect("a list").iter();
+        let shelf_info = cluster.tool_json(&["shelf", "show", "n1/b"]);
+        let replicas = shelf_info["replicas"].as_array().expect("a list").iter();
         Vec::from_iter(replicas.map(|replica| replica["replica"].clone()))
     };
     cluster.wait_until_fully_replicated();
@@ -131,7 +131,7 @@ fn replace_a_lost_disk(cluster: &Cluster) {
     cluster.wait_for_shelf(1, 1, &["link-down"]);
     fs::create_dir(&dir).expect("it is new");
     eventually(cluster, "shelf replace n1/b", 0, "n1/b");
-    until("the new disk has new replicas", || {
+    wait_until("the new disk has new replicas", || {
         let new = replicas();
         !new.is_empty() && new.iter().all(|replica| !old.contains(replica))
     });
@@ -142,11 +142,11 @@ fn drain_and_remove_a_node(cluster: &Cluster) {
     expect(cluster, "shelf remove n2/shelf1", 1, "would have no shelf");
     expect(cluster, "node remove n2", 1, "still holds replicas");
     eventually(cluster, "node drain n2", 0, "n2: it is empty");
-    await_in_zone(cluster, &[1, 3, 4]);
+    wait_for_nodes_in_zone(cluster, &[1, 3, 4]);
     for _ in 0..2 {
         expect(cluster, "node remove n2", 0, "is removed");
     }
-    until("n2 stops", || !cluster.is_running(2));
+    wait_until("n2 stops", || !cluster.is_running(2));
     eventually(cluster, "status", 0, "node n2 was removed");
 }
 
@@ -164,15 +164,15 @@ fn replace_a_lost_node(cluster: &mut Cluster) {
 
 fn refuse_a_running_node(cluster: &Cluster) {
     let file = cluster.node_dir(4).join(INVENTORY_FILE);
-    let before = fs::read(&file).expect("it has one");
+    let saved_inventory = fs::read(&file).expect("it has one");
     eventually(cluster, "node refuse n4", 1, "at once, add --accept-risk");
     expect(cluster, "node refuse n4 --accept-risk", 0, "are abandoned");
-    until("n4 stops", || !cluster.is_running(4));
-    until("status does not count on the mail of n4", || {
+    wait_until("n4 stops", || !cluster.is_running(4));
+    wait_until("status does not count on the mail of n4", || {
         cluster.status().0["survival"]["mail"]["nodes_any"] == 0
     });
     // Restore the inventory, as a backup of that machine from before the refusal would.
-    fs::write(file, before).expect("it can be written");
+    fs::write(file, saved_inventory).expect("it can be written");
     fs::remove_dir_all(cluster.node_dir(4).join("a")).expect("it was there");
 }
 
@@ -191,9 +191,9 @@ fn assert_refusal_survives_restarts(cluster: &mut Cluster) {
 
     fs::remove_dir_all(cluster.node_dir(3).join("shelf1")).expect("it was there");
     cluster.start_node(3);
-    until("n4 is told", || !cluster.is_running(4));
+    wait_until("n4 is told", || !cluster.is_running(4));
     check_output(
-        &node_program(cluster, 4, &[]),
+        &run_node_binary(cluster, 4, &[]),
         78,
         "says node n3, and no other node answers it. Its data is not deleted. If no administrator has removed, replaced",
     )
@@ -209,24 +209,26 @@ fn join(cluster: &mut Cluster, verb: &str, node: u16) {
     let arguments = ["node", verb, &format!("n{node}"), "--here"];
     check_output(&cluster.tool_with_stdin(key, &arguments), 0, "as that user").unwrap();
     check_output(&cluster.tool(&arguments), 0, "was already registered").unwrap();
-    check_output(&node_program(cluster, node, &["--init-shelves"]), 0, "shelf made").unwrap();
+    check_output(&run_node_binary(cluster, node, &["--init-shelves"]), 0, "shelf made").unwrap();
     cluster.start_node(node);
     cluster.wait_until_up(node);
 }
 
-fn node_program(cluster: &Cluster, node: u16, more: &[&str]) -> Output {
+fn run_node_binary(cluster: &Cluster, node: u16, extra_args: &[&str]) -> Output {
     let mut command = Command::new(directory().join("holdfast-node"));
     command
         .arg("--config")
         .arg(cluster.file())
         .args(["--node", &format!("n{node}")]);
-    command.args(more).output().expect("it runs")
+    command.args(extra_args).output().expect("it runs")
 }
 
 fn check_output(output: &Output, status: i32, expected_text: &str) -> Result<(), String> {
-    let said = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
-    let is_so = output.status.code() == Some(status) && said.contains(expected_text);
-    is_so.then_some(()).ok_or_else(|| format!("{}: {said}", output.status))
+    let output_text = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
+    let is_expected = output.status.code() == Some(status) && output_text.contains(expected_text);
+    is_expected
+        .then_some(())
+        .ok_or_else(|| format!("{}: {output_text}", output.status))
 }
 
 #[track_caller]
@@ -244,16 +246,16 @@ fn eventually(cluster: &Cluster, line: &str, status: i32, expected_text: &str) {
 }
 
 #[track_caller]
-fn until(what: &str, condition: impl Fn() -> bool) {
+fn wait_until(what: &str, condition: impl Fn() -> bool) {
     retry_while_temporary(|()| true, || condition().then_some(()).ok_or(())).expect(what);
 }
 
 fn deliver(port: u16, number: u32) {
     let message = format!("Message-ID: <{number}@client.example>\r\n\r\nx\r\n");
-    let taken = retry_while_temporary(ClientError::is_temporary, || {
+    let delivery = retry_while_temporary(ClientError::is_temporary, || {
         let mut lmtp = Smtp::connect(port, SmtpProtocol::Lmtp)?;
-        let taken = lmtp.deliver("a@client.example", &[USER.to_owned()], message.as_bytes());
-        taken.into_iter().collect::<Result<Vec<_>, _>>()
+        let delivery = lmtp.deliver("a@client.example", &[USER.to_owned()], message.as_bytes());
+        delivery.into_iter().collect::<Result<Vec<_>, _>>()
     });
-    taken.expect("it is taken");
+    delivery.expect("it is taken");
 }

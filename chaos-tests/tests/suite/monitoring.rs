@@ -7,9 +7,9 @@ use std::thread;
 use std::time::Instant;
 
 use chaos_tests::process::client::{ClientError, Smtp, SmtpProtocol, retry_while_temporary};
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
-use chaos_tests::sending::relaying_to;
+use chaos_tests::sending::start_relaying_cluster;
 use serde_json::Value;
 
 /// The prefixes of our metrics.
@@ -26,17 +26,17 @@ fn read(name: &str) -> String {
 /// Returns the metric names in a query, excluding label names and strings.
 fn metrics_in(query: &str) -> BTreeSet<String> {
     // Braces contain labels, and quotes contain their values.
-    let mut outside = String::new();
+    let mut unlabeled_query = String::new();
     let mut depth = 0_usize;
-    for letter in query.chars() {
-        match letter {
+    for character in query.chars() {
+        match character {
             '{' => depth += 1,
             '}' => depth = depth.saturating_sub(1),
-            _ if depth == 0 => outside.push(letter),
+            _ if depth == 0 => unlabeled_query.push(character),
             _ => {}
         }
     }
-    let words = outside.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
+    let words = unlabeled_query.split(|character: char| !character.is_ascii_alphanumeric() && character != '_');
     words
         .filter(|word| METRIC_PREFIXES.iter().any(|start| word.starts_with(start)))
         .map(str::to_owned)
@@ -44,8 +44,8 @@ fn metrics_in(query: &str) -> BTreeSet<String> {
 }
 
 /// The queries of the dashboard.
-fn dashboard_queries(of: &Value, queries: &mut Vec<String>) {
-    match of {
+fn dashboard_queries(dashboard: &Value, queries: &mut Vec<String>) {
+    match dashboard {
         Value::Object(fields) => {
             for (name, value) in fields {
                 match value {
@@ -109,28 +109,28 @@ fn nodes_export_every_metric_used_by_dashboard_and_alerts() {
     let dashboard: Value =
         serde_json::from_str(&read("node/packaging/holdfast-dashboard.json")).expect("the dashboard is JSON");
     dashboard_queries(&dashboard, &mut queries);
-    let wanted: BTreeSet<String> = queries.iter().flat_map(|query| metrics_in(query)).collect();
-    assert!(queries.len() > 30 && wanted.len() > 20, "{wanted:?} in {queries:?}");
+    let queried: BTreeSet<String> = queries.iter().flat_map(|query| metrics_in(query)).collect();
+    assert!(queries.len() > 30 && queried.len() > 20, "{queried:?} in {queries:?}");
 
     // Only a cluster with outbound mail enabled exports the outbound metrics. No mail goes to this port.
-    let cluster = relaying_to(Shape::SMALL, 9);
-    let taken = retry_while_temporary(ClientError::is_temporary, || {
+    let cluster = start_relaying_cluster(Shape::SMALL, 9);
+    let delivery = retry_while_temporary(ClientError::is_temporary, || {
         let mut session = Smtp::connect(cluster.port(1, 25), SmtpProtocol::Smtp)?;
         let to = ["user1@demo.test".to_owned()];
         session
             .deliver("sender@example.org", &to, b"Subject: a\r\n\r\na\r\n")
             .remove(0)
     });
-    taken.expect("it is taken");
-    let deadline = Instant::now() + PATIENCE;
+    delivery.expect("it is taken");
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     loop {
-        let there = exported_metrics(&cluster);
-        let missing: Vec<&String> = wanted.difference(&there).collect();
+        let exported = exported_metrics(&cluster);
+        let missing: Vec<&String> = queried.difference(&exported).collect();
         if missing.is_empty() {
             return;
         }
-        assert!(Instant::now() < deadline, "no node shows {missing:?}, but {there:?}");
-        thread::sleep(LOOK_EVERY);
+        assert!(Instant::now() < deadline, "no node shows {missing:?}, but {exported:?}");
+        thread::sleep(POLL_INTERVAL);
     }
 }
 
@@ -139,11 +139,11 @@ fn guide_documents_every_alert() {
     let rules = read("node/packaging/holdfast.rules.yml");
     let guide = read("docs/admin/monitoring.md");
     assert!(!alerts(&rules).is_empty());
-    let untold: Vec<&str> = alerts(&rules)
+    let undocumented: Vec<&str> = alerts(&rules)
         .into_iter()
         .filter(|alert| !guide.contains(&format!("`{alert}`")))
         .collect();
-    assert!(untold.is_empty(), "{untold:?}");
+    assert!(undocumented.is_empty(), "{undocumented:?}");
 }
 
 #[test]

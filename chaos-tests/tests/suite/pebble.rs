@@ -17,7 +17,7 @@ impl Pebble {
     pub(crate) fn new(address: &'static str) -> Self {
         let dir = tempfile::tempdir().expect("a directory");
         let pebble = Self { dir, address };
-        let made = rcgen::generate_simple_self_signed([address.to_owned()]).expect("a certificate");
+        let certificate = rcgen::generate_simple_self_signed([address.to_owned()]).expect("a certificate");
         let config = json!({ "pebble": {
             "listenAddress": format!("{address}:14000"),
             "managementListenAddress": format!("{address}:15000"),
@@ -26,8 +26,8 @@ impl Pebble {
             "httpPort": 80,
         }});
         for (path, text) in [
-            (pebble.root(), made.cert.pem()),
-            (pebble.file("key.pem"), made.signing_key.serialize_pem()),
+            (pebble.root(), certificate.cert.pem()),
+            (pebble.file("key.pem"), certificate.signing_key.serialize_pem()),
             (pebble.file("config.json"), config.to_string()),
         ] {
             fs::write(path, text).expect("it can be written");
@@ -36,7 +36,7 @@ impl Pebble {
     }
 
     /// Makes `pebble` require an external account binding. Returns the lines for `[acme]`.
-    pub(crate) fn demand_binding(&self) -> String {
+    pub(crate) fn require_account_binding(&self) -> String {
         const KEY: &str = "_3Rlc3Qga2V5IG9mIHRoZSBhY2NvdW50IGJpbmRpbmc";
         let (file, key_file) = (self.file("config.json"), self.file("eab.key"));
         let mut config: Value = serde_json::from_slice(&fs::read(&file).expect("it is there")).expect("JSON");
@@ -79,7 +79,7 @@ impl Pebble {
     }
 
     /// The number of certificates that `pebble` has issued.
-    pub(crate) fn issued(&self) -> usize {
+    pub(crate) fn issued_count(&self) -> usize {
         let log = fs::read_to_string(self.file("log")).expect("it has run");
         log.matches("Issued certificate serial").count()
     }

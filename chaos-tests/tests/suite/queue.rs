@@ -6,7 +6,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use chaos_tests::process::client::{Pop3, Smtp, SmtpProtocol};
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE, QUEUED_WITHIN};
+use chaos_tests::process::limits::{POLL_INTERVAL, QUEUE_DRAIN_TIMEOUT, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::Value;
 
@@ -28,14 +28,14 @@ fn placement(status: &Value) -> Vec<BTreeSet<u16>> {
 
 /// Picks two nodes whose loss leaves the system group and one mail group working, and another mail group not.
 fn two_to_kill(placement: &[BTreeSet<u16>]) -> [u16; 2] {
-    let works = |group: &BTreeSet<u16>, down: [u16; 2]| {
-        let left = group.iter().filter(|node| !down.contains(node)).count();
-        2 * left > group.len()
+    let has_quorum = |group: &BTreeSet<u16>, down: [u16; 2]| {
+        let live_replicas = group.iter().filter(|node| !down.contains(node)).count();
+        2 * live_replicas > group.len()
     };
     let pairs = (1..=SHAPE.nodes).flat_map(|one| (one + 1..=SHAPE.nodes).map(move |other| [one, other]));
     let splits = |down: &[u16; 2]| {
-        let mail: Vec<_> = placement[1..].iter().map(|group| works(group, *down)).collect();
-        works(&placement[0], *down) && mail.contains(&true) && mail.contains(&false)
+        let mail: Vec<_> = placement[1..].iter().map(|group| has_quorum(group, *down)).collect();
+        has_quorum(&placement[0], *down) && mail.contains(&true) && mail.contains(&false)
     };
     pairs
         .into_iter()
@@ -57,51 +57,51 @@ fn m13_unreachable_recipients_get_the_message_later_exactly_once() {
     let mut cluster = Cluster::start(SHAPE);
     let placement = placement(&cluster.status().0);
     let down = two_to_kill(&placement);
-    let front = cluster.nodes().find(|node| !down.contains(node)).unwrap();
+    let entry_node = cluster.nodes().find(|node| !down.contains(node)).unwrap();
     cluster.kill_all(&down);
 
-    let everybody: Vec<_> = (1..=SHAPE.accounts)
+    let recipients: Vec<_> = (1..=SHAPE.accounts)
         .map(|account| format!("user{account}@demo.test"))
         .collect();
     let large = format!("Subject: large\r\n\r\n{}", "a line of text\r\n".repeat(40_000));
     let messages = ["Subject: small\r\n\r\nx\r\n", large.as_str()];
-    let mut session = Smtp::connect(cluster.port(front, 25), SmtpProtocol::Smtp).expect("the node listens");
+    let mut session = Smtp::connect(cluster.port(entry_node, 25), SmtpProtocol::Smtp).expect("the node listens");
     for message in messages {
         // While groups elect new leaders the reply is 451, and the client retries.
-        let deadline = Instant::now() + QUEUED_WITHIN;
-        let taken = loop {
+        let deadline = Instant::now() + QUEUE_DRAIN_TIMEOUT;
+        let delivery = loop {
             match session
-                .deliver("sender@example.org", &everybody, message.as_bytes())
+                .deliver("sender@example.org", &recipients, message.as_bytes())
                 .swap_remove(0)
             {
-                Ok(taken) => break taken,
+                Ok(delivery) => break delivery,
                 Err(trouble) if trouble.is_temporary() && Instant::now() < deadline => {}
                 Err(trouble) => panic!("{trouble}"),
             }
         };
-        assert!(taken.contains("queued as "), "{taken}");
+        assert!(delivery.contains("queued as "), "{delivery}");
     }
     session.quit().expect("an orderly end");
     // The queried replica may learn of the queued delivery a moment later.
-    let deadline = Instant::now() + PATIENCE;
-    let mut waiting = cluster.queued();
-    while waiting.is_empty() && Instant::now() < deadline {
-        thread::sleep(LOOK_EVERY);
-        waiting = cluster.queued();
+    let deadline = Instant::now() + WAIT_TIMEOUT;
+    let mut queued = cluster.queued();
+    while queued.is_empty() && Instant::now() < deadline {
+        thread::sleep(POLL_INTERVAL);
+        queued = cluster.queued();
     }
     assert!(
-        !waiting.is_empty() && waiting.len() < messages.len() * everybody.len(),
-        "{waiting:#?}"
+        !queued.is_empty() && queued.len() < messages.len() * recipients.len(),
+        "{queued:#?}"
     );
     assert!(
-        waiting.iter().all(|row| row["sender"] == "sender@example.org"),
-        "{waiting:#?}"
+        queued.iter().all(|row| row["sender"] == "sender@example.org"),
+        "{queued:#?}"
     );
 
     // Restart the whole cluster: accepted mail must survive.
     let all: Vec<_> = cluster.nodes().collect();
-    let rest: Vec<_> = all.iter().copied().filter(|node| !down.contains(node)).collect();
-    cluster.kill_all(&rest);
+    let surviving_nodes: Vec<_> = all.iter().copied().filter(|node| !down.contains(node)).collect();
+    cluster.kill_all(&surviving_nodes);
     for node in &all {
         cluster.start_node(*node);
     }
@@ -109,9 +109,9 @@ fn m13_unreachable_recipients_get_the_message_later_exactly_once() {
         cluster.wait_until_up(*node);
     }
     cluster.wait_for_leaders();
-    let deadline = Instant::now() + QUEUED_WITHIN;
-    for account in 1..=everybody.len() {
-        while count(&cluster, front, account) < messages.len() {
+    let deadline = Instant::now() + QUEUE_DRAIN_TIMEOUT;
+    for account in 1..=recipients.len() {
+        while count(&cluster, entry_node, account) < messages.len() {
             assert!(
                 Instant::now() < deadline,
                 "user{account} does not get a message that was taken"
@@ -119,7 +119,7 @@ fn m13_unreachable_recipients_get_the_message_later_exactly_once() {
             thread::sleep(Duration::from_millis(500));
         }
     }
-    for account in 1..=everybody.len() {
+    for account in 1..=recipients.len() {
         assert_eq!(count(&cluster, down[0], account), messages.len(), "user{account}");
     }
     cluster.wait_until_delivered();

@@ -56,7 +56,7 @@ const PAGES: [&str; 3] = [
 const CLONE: &str =
     "mkdir holdfast && cd /source && cp -r --parents Makefile node/packaging docs *.md LICENSE ~/holdfast/";
 /// Stands in for the filter packages.
-const FILTERING: &str = r#"
+const FILTER_STUBS: &str = r#"
 printf '%s\n' server: 'chroot: ""' 'pidfile: ""' 'local-zone: "." static' >/etc/unbound/alone.conf
 /usr/sbin/unbound -c /etc/unbound/alone.conf </dev/null
 setsid -w python3 -B /source/chaos-tests/clients/rspamd.py </dev/null >/dev/null 2>&1
@@ -104,28 +104,31 @@ fn quickstart_builds_a_cluster_that_survives_the_loss_of_a_machine() {
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let pages = PAGES.map(|name| {
         let page = std::fs::read_to_string(source.join(name)).expect("the page is there");
-        let blocks = blocks(&page).unwrap_or_else(|wrong| panic!("{name}: {wrong}"));
+        let blocks = blocks(&page).unwrap_or_else(|error| panic!("{name}: {error}"));
         assert!(!blocks.is_empty(), "{name} has no command that runs anywhere");
         (name, blocks)
     });
-    let evening = Installation::begin(&source);
-    let mut seen = String::new();
+    let installation = Installation::begin(&source);
+    let mut transcript = String::new();
     for (name, blocks) in &pages {
         for block in blocks {
             eprintln!("{name}, line {}", block.line);
-            seen.push_str(&evening.run_block(block));
+            transcript.push_str(&installation.run_block(block));
         }
     }
-    for wanted in [
+    for expected in [
         "Recovery key",
         "survives now",
         "Subject: first light",
         "X-Holdfast-Filter: rspamd; pass",
     ] {
-        assert!(seen.contains(wanted), "nothing showed {wanted:?}:\n{seen}");
+        assert!(
+            transcript.contains(expected),
+            "nothing showed {expected:?}:\n{transcript}"
+        );
     }
-    evening.check_confinement();
-    evening.lose_a_machine();
+    installation.check_confinement();
+    installation.lose_a_machine();
 }
 
 /// The machines, with a public CA that all outside clients trust.
@@ -147,7 +150,7 @@ impl Installation {
         );
         let root = std::fs::read_to_string(pebble.root()).expect("it was written");
         for machine in &MACHINES {
-            world.run_checked(machine.name, FILTERING, "", &[]);
+            world.run_checked(machine.name, FILTER_STUBS, "", &[]);
             world.run_checked(
                 machine.name,
                 &format!("install -m 644 /dev/stdin {PEBBLE_ROOT} <<END\n{root}END"),
@@ -161,44 +164,47 @@ impl Installation {
     /// Runs a block and returns its output.
     fn run_block(&self, block: &Block) -> String {
         if let Some(reason) = &block.skip_reason {
-            let beyond = block.disallowed_commands(&SKIPPABLE_COMMANDS);
+            let disallowed = block.disallowed_commands(&SKIPPABLE_COMMANDS);
             assert!(
-                beyond.is_empty(),
-                "line {}: {reason} is no reason for {beyond:?}",
+                disallowed.is_empty(),
+                "line {}: {reason} is no reason for {disallowed:?}",
                 block.line
             );
             return String::new();
         }
         assert!(!block.hosts.is_empty(), "line {}: it runs nowhere", block.line);
-        let private = format!("directory = '{}'\nroot = '{PEBBLE_ROOT}'", self.pebble.directory());
-        let text = block.text.replace(PUBLIC_CA, &private);
+        let private_ca = format!("directory = '{}'\nroot = '{PEBBLE_ROOT}'", self.pebble.directory());
+        let text = block.text.replace(PUBLIC_CA, &private_ca);
         assert!(
-            text.contains("[acme]") == text.contains(&private),
+            text.contains("[acme]") == text.contains(&private_ca),
             "line {}: another CA",
             block.line
         );
-        let shown = block.hosts.iter().map(|place| self.run_checked(place, &text));
-        shown.collect()
+        let outputs = block.hosts.iter().map(|host| self.run_checked(host, &text));
+        outputs.collect()
     }
 
-    fn run_checked(&self, place: &str, commands: &str) -> String {
-        let trusted = self.pebble.issuer().display().to_string();
-        let at_home = [("BUILT", "/built")];
-        let abroad = [
-            ("SSL_CERT_FILE", trusted.as_str()),
-            ("CURL_CA_BUNDLE", trusted.as_str()),
+    fn run_checked(&self, host: &str, commands: &str) -> String {
+        let issuer_path = self.pebble.issuer().display().to_string();
+        let node_env = [("BUILT", "/built")];
+        let outside_env = [
+            ("SSL_CERT_FILE", issuer_path.as_str()),
+            ("CURL_CA_BUNDLE", issuer_path.as_str()),
         ];
-        let variables: &[(&str, &str)] = if place == OUTSIDE { &abroad } else { &at_home };
-        self.world.run_checked(place, commands, PASSWORD, variables)
+        let variables: &[(&str, &str)] = if host == OUTSIDE { &outside_env } else { &node_env };
+        self.world.run_checked(host, commands, PASSWORD, variables)
     }
 
     fn check_confinement(&self) {
         self.run_checked(OUTSIDE, CHECK_PORTS);
         for machine in &MACHINES {
-            let said = self.run_checked(machine.name, INSPECT_NODE);
-            assert!(said.contains("READY=1\n") && said.contains("WATCHDOG=1\n"), "{said}");
+            let output = self.run_checked(machine.name, INSPECT_NODE);
+            assert!(
+                output.contains("READY=1\n") && output.contains("WATCHDOG=1\n"),
+                "{output}"
+            );
             // The upgrade restarted each node.
-            assert!(said.contains("STOPPING=1\n"), "{said}");
+            assert!(output.contains("STOPPING=1\n"), "{output}");
         }
     }
 

@@ -34,14 +34,14 @@ fn archives(dir: &Path) -> Vec<PathBuf> {
     archives
 }
 
-fn assert_success(ended: &Output) {
-    assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
+fn assert_success(output: &Output) {
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }
 
 /// Issues new certificates to the nodes and the administrator. The certificates in the archive expire, but the archive's CA is
 /// valid for twenty years.
 fn renew_certificates(cluster: &Cluster, recovery_key: &str) {
-    let issue = |arguments: &[&str], places: &[PathBuf]| {
+    let issue = |arguments: &[&str], target_dirs: &[PathBuf]| {
         let new = tempfile::tempdir().expect("a directory can be made");
         let (out, from) = (new.path().to_str().expect("UTF-8"), cluster.node_dir(1));
         let arguments = [
@@ -52,16 +52,16 @@ fn renew_certificates(cluster: &Cluster, recovery_key: &str) {
         assert_success(&cluster.tool_with_stdin(recovery_key, &arguments));
         for file in fs::read_dir(new.path()).expect("it was made") {
             let file = file.expect("an entry of a directory");
-            for place in places {
-                fs::copy(file.path(), place.join(file.file_name())).expect("a certificate can be replaced");
+            for target_dir in target_dirs {
+                fs::copy(file.path(), target_dir.join(file.file_name())).expect("a certificate can be replaced");
             }
         }
     };
     let nodes: Vec<_> = cluster.nodes().map(|node| cluster.node_dir(node)).collect();
     issue(&["--service"], &nodes);
     issue(&["--admin", "founder"], &[cluster.dir().join("admin")]);
-    for (node, place) in cluster.nodes().zip(&nodes) {
-        issue(&["--node", &format!("n{node}")], std::slice::from_ref(place));
+    for (node, target_dir) in cluster.nodes().zip(&nodes) {
+        issue(&["--node", &format!("n{node}")], std::slice::from_ref(target_dir));
     }
 }
 
@@ -70,32 +70,34 @@ fn assert_tool_output(cluster: &Cluster, recorded: &Recorded, changed: &[&str]) 
     let mut commands: BTreeSet<_> = recorded.rows.iter().map(|(command, _)| command).collect();
     commands.retain(|command| !changed.contains(&command[0].as_str()));
     for command in commands {
-        let told = cluster.tool_json(&command.iter().map(String::as_str).collect::<Vec<_>>());
-        let told = told.as_array().map_or_else(|| vec![told.clone()], Vec::clone);
+        let actual_rows = cluster.tool_json(&command.iter().map(String::as_str).collect::<Vec<_>>());
+        let actual_rows = actual_rows
+            .as_array()
+            .map_or_else(|| vec![actual_rows.clone()], Vec::clone);
         for row in recorded.rows_of(&command.join(" ")) {
             assert!(
-                told.iter().any(|now| contains_recorded(now, row)),
-                "{command:?}: no {row} in {told:#?}"
+                actual_rows.iter().any(|now| contains_recorded(now, row)),
+                "{command:?}: no {row} in {actual_rows:#?}"
             );
         }
     }
 }
 
 /// Checks that every user finds all mail at every node.
-fn assert_mail_intact(cluster: &Cluster, people: &BTreeSet<&str>, facts: &BTreeSet<String>) {
-    let compare = |place: &Endpoint| {
-        let found = Python::cacheable_facts(place, people);
+fn assert_mail_intact(cluster: &Cluster, accounts: &BTreeSet<&str>, facts: &BTreeSet<String>) {
+    let compare = |endpoint: &Endpoint| {
+        let found = Python::cacheable_facts(endpoint, accounts);
         let missing: Vec<_> = facts.difference(&found).collect();
         let new: Vec<_> = found.difference(facts).collect();
         assert!(
             missing.is_empty() && new.is_empty(),
-            "{place:?} lacks {missing:#?} and has {new:#?}"
+            "{endpoint:?} lacks {missing:#?} and has {new:#?}"
         );
     };
     thread::scope(|threads| {
         for node in cluster.nodes() {
-            let place = Endpoint::new(cluster, node, cluster.dir());
-            threads.spawn(move || compare(&place));
+            let endpoint = Endpoint::new(cluster, node, cluster.dir());
+            threads.spawn(move || compare(&endpoint));
         }
     });
 }
@@ -108,18 +110,18 @@ fn reinstate_accounts(cluster: &Cluster, recorded: &Recorded) {
         .filter(|row| row["state"] == "disabled");
     let locked: Vec<_> = locked.map(address).collect();
     let removed: Vec<_> = recorded.rows_of("account list --removed").map(address).collect();
-    for person in locked.iter().chain(&removed) {
-        let refused = Imap::log_in(cluster.port(1, 143), person, PASSWORD).err();
+    for account in locked.iter().chain(&removed) {
+        let login_error = Imap::log_in(cluster.port(1, 143), account, PASSWORD).err();
         assert!(
-            matches!(refused, Some(ClientError::Refused(_))),
-            "{person}: {refused:?}"
+            matches!(login_error, Some(ClientError::Refused(_))),
+            "{account}: {login_error:?}"
         );
     }
-    for person in &locked {
-        assert_success(&cluster.tool(&["account", "enable", person]));
+    for account in &locked {
+        assert_success(&cluster.tool(&["account", "enable", account]));
     }
-    for person in &removed {
-        assert_success(&cluster.tool_with_stdin(PASSWORD, &["account", "restore", person, "--password-stdin"]));
+    for account in &removed {
+        assert_success(&cluster.tool_with_stdin(PASSWORD, &["account", "restore", account, "--password-stdin"]));
     }
 }
 
@@ -128,7 +130,7 @@ fn assert_still_queued(cluster: &Cluster, recorded: &Recorded) {
     let postmaster = recorded
         .rows_of("policy show")
         .find_map(|row| row["postmaster"].as_str());
-    let is_told_of = |message_id: &str| {
+    let has_notice_for = |message_id: &str| {
         let mut session =
             Pop3::log_in(cluster.port(1, 110), postmaster.expect("there is one"), PASSWORD).expect("it lets in");
         let messages = session.uidl().expect("a list");
@@ -144,11 +146,11 @@ fn assert_still_queued(cluster: &Cluster, recorded: &Recorded) {
         let found = retry_while_temporary(
             |_: &Vec<Value>| true,
             || {
-                let waiting = cluster.queued();
-                let is_there = waiting.iter().any(|now| contains_recorded(now, row));
-                match is_there || is_told_of(row["message_id"].as_str().expect("an id")) {
+                let queued = cluster.queued();
+                let is_queued = queued.iter().any(|current_row| contains_recorded(current_row, row));
+                match is_queued || has_notice_for(row["message_id"].as_str().expect("an id")) {
                     true => Ok(()),
-                    false => Err(waiting),
+                    false => Err(queued),
                 }
             },
         );
@@ -158,11 +160,11 @@ fn assert_still_queued(cluster: &Cluster, recorded: &Recorded) {
 
 /// A new message in each mailbox gets the announced UID. A full account accepts only drafts and sent mail.
 fn append_everywhere(cluster: &Cluster, recorded: &Recorded) {
-    for person in recorded.accounts() {
-        let mut session = Imap::log_in(cluster.port(2, 143), person, PASSWORD).expect("it lets in");
-        let is_full = recorded.rows_of("queue").any(|row| row["recipient"] == person);
+    for account in recorded.accounts() {
+        let mut session = Imap::log_in(cluster.port(2, 143), account, PASSWORD).expect("it lets in");
+        let is_full = recorded.rows_of("queue").any(|row| row["recipient"] == account);
         for fact in &recorded.facts {
-            let Some(mailbox) = fact.strip_prefix(&format!("{person} mailbox UIDVALIDITY ")) else {
+            let Some(mailbox) = fact.strip_prefix(&format!("{account} mailbox UIDVALIDITY ")) else {
                 continue;
             };
             let (numbers, name) = mailbox.split_once(") ").expect("the name is behind the attributes");
@@ -207,16 +209,16 @@ fn deliver_everywhere(cluster: &Cluster, recorded: &Recorded) {
 }
 
 /// Raises the cluster to the highest level.
-fn raise(cluster: &Cluster) {
+fn raise_level(cluster: &Cluster) {
     let keys = || {
-        let known = Inventory::load(&cluster.node_dir(1)).expect("it is whole");
-        known.map_or(0, |known| known.keys.len())
+        let inventory = Inventory::load(&cluster.node_dir(1)).expect("it is whole");
+        inventory.map_or(0, |inventory| inventory.keys.len())
     };
     let level = cluster.tool_json(&["upgrade", "status"])["level"].as_u64();
     assert_eq!(keys() == 0, level < Some(Level::NODE_KEYS.0.into()));
     assert_eq!(cluster.finish_upgrade(), u64::from(Level::MAX_SUPPORTED.0));
-    let is_entered = || (keys() == cluster.nodes().count()).then_some(()).ok_or(());
-    retry_while_temporary(|()| true, is_entered).expect("each node enters its key");
+    let are_keys_registered = || (keys() == cluster.nodes().count()).then_some(()).ok_or(());
+    retry_while_temporary(|()| true, are_keys_registered).expect("each node enters its key");
 }
 
 /// Starts a cluster from an archive and compares it with the record. Then raises the level and compares, exercises all recorded
@@ -224,7 +226,7 @@ fn raise(cluster: &Cluster) {
 fn assert_archive_usable(archive: &Path) {
     let name = archive.to_string_lossy();
     let recorded = Recorded::read(Path::new(&name.replace(".tar.zst", ".txt")));
-    let people = recorded.accounts();
+    let accounts = recorded.accounts();
     let mut cluster = Cluster::unpack(archive);
     renew_certificates(&cluster, &recorded.recovery_key);
     cluster.start_demo();
@@ -233,19 +235,19 @@ fn assert_archive_usable(archive: &Path) {
     assert_tool_output(&cluster, &recorded, &["queue"]);
     assert_still_queued(&cluster, &recorded);
     reinstate_accounts(&cluster, &recorded);
-    assert_mail_intact(&cluster, &people, &recorded.facts);
+    assert_mail_intact(&cluster, &accounts, &recorded.facts);
 
     // `days.py` left a shelf drained, and the level can be raised only while the cluster is healthy.
     assert_success(&cluster.tool(&["shelf", "drain", "n3/shelf2", "--cancel"]));
-    raise(&cluster);
+    raise_level(&cluster);
     // Accounts were enabled and restored.
     assert_tool_output(&cluster, &recorded, &["queue", "account"]);
-    assert_mail_intact(&cluster, &people, &recorded.facts);
+    assert_mail_intact(&cluster, &accounts, &recorded.facts);
 
     append_everywhere(&cluster, &recorded);
     deliver_everywhere(&cluster, &recorded);
     assert_success(&cluster.tool(&["check"]));
-    let facts = Python::cacheable_facts(&Endpoint::new(&cluster, 1, cluster.dir()), &people);
+    let facts = Python::cacheable_facts(&Endpoint::new(&cluster, 1, cluster.dir()), &accounts);
     let lost: Vec<_> = recorded
         .facts
         .difference(&facts)
@@ -255,7 +257,7 @@ fn assert_archive_usable(archive: &Path) {
 
     assert!(cluster.stop().iter().all(ExitStatus::success));
     cluster.start_demo();
-    assert_mail_intact(&cluster, &people, &facts);
+    assert_mail_intact(&cluster, &accounts, &facts);
 }
 
 #[test]
@@ -280,19 +282,23 @@ fn assert_described_archives_are_intact(dir: &Path) {
             // Run sequentially, because only one session at a time can open a maildrop.
             for node in cluster.nodes() {
                 let ports = [143, 110].map(|port| cluster.port(node, port).to_string());
-                let told = Command::new(dir.join("describe")).args(ports).arg(&accounts).output();
-                let told = told.expect("the program runs");
-                assert_success(&told);
-                let told = String::from_utf8(told.stdout).expect("JSON");
-                let differs = told
+                let description = Command::new(dir.join("describe")).args(ports).arg(&accounts).output();
+                let description = description.expect("the program runs");
+                assert_success(&description);
+                let description = String::from_utf8(description.stdout).expect("JSON");
+                let first_difference = description
                     .lines()
                     .zip(expected.lines())
-                    .find(|(told, expected)| told != expected);
-                assert!(told == expected, "n{node}, of {}: {differs:?}", archive.display());
+                    .find(|(description, expected)| description != expected);
+                assert!(
+                    description == expected,
+                    "n{node}, of {}: {first_difference:?}",
+                    archive.display()
+                );
             }
         };
         compare(&cluster);
-        raise(&cluster);
+        raise_level(&cluster);
         compare(&cluster);
         rebuilt::on_one_node_with_the_backup_key(&mut cluster);
         compare(&cluster);

@@ -17,15 +17,18 @@ const SHAPE: Shape = Shape {
     groups: 1,
     accounts: 2,
 };
-const EARLY: &[u8] = b"Subject: in the base\r\n\r\n";
-const LATE: &[u8] = b"Subject: in the log alone\r\n\r\n";
+const BASE_SNAPSHOT_MESSAGE: &[u8] = b"Subject: in the base\r\n\r\n";
+const LOG_ONLY_MESSAGE: &[u8] = b"Subject: in the log alone\r\n\r\n";
 
 #[track_caller]
 fn assert_has_both(imap: &mut Imap, folder: &Value) {
     imap.select(&folder.to_string()).unwrap();
-    let back = imap.fetch("1:*", "BODY.PEEK[]").unwrap();
-    assert_eq!(Vec::from_iter(back.iter().map(|one| &one.octets)), [EARLY, LATE]);
-    assert!(back[1].flags.contains(&"red".to_owned()));
+    let restored_messages = imap.fetch("1:*", "BODY.PEEK[]").unwrap();
+    assert_eq!(
+        Vec::from_iter(restored_messages.iter().map(|one| &one.octets)),
+        [BASE_SNAPSHOT_MESSAGE, LOG_ONLY_MESSAGE]
+    );
+    assert!(restored_messages[1].flags.contains(&"red".to_owned()));
     let comment = imap.untagged(&format!("GETMETADATA {folder} /private/comment"));
     assert!(comment.unwrap().contains("minutes"));
 }
@@ -33,32 +36,36 @@ fn assert_has_both(imap: &mut Imap, folder: &Value) {
 #[test]
 fn purged_folder_is_restored_beside_or_in_place_without_duplicates() {
     let cluster = Cluster::start(SHAPE);
-    let place = cluster.dir().with_file_name("archive");
-    fs::create_dir(&place).unwrap();
-    let place = place.to_str().unwrap();
-    let done = |arguments: &[&str]| {
+    let destination = cluster.dir().with_file_name("archive");
+    fs::create_dir(&destination).unwrap();
+    let destination = destination.to_str().unwrap();
+    let run_tool = |arguments: &[&str]| {
         let output = cluster.tool(arguments);
         assert!(output.status.success(), "{output:?}");
     };
-    let restore = |more: &[&str]| cluster.tool(&[&["backup", "restore", place, "--json"], more].concat());
-    let restored = |more: &[&str]| -> Value {
-        let output = restore(&[&["--account", USER, "--folder", "Board"], more].concat());
+    let restore =
+        |extra_args: &[&str]| cluster.tool(&[&["backup", "restore", destination, "--json"], extra_args].concat());
+    let restored = |extra_args: &[&str]| -> Value {
+        let output = restore(&[&["--account", USER, "--folder", "Board"], extra_args].concat());
         assert!(output.status.success(), "{output:?}");
         serde_json::from_slice(&output.stdout).unwrap()
     };
-    let assert_refused = |more: &[&str], advice: &str| {
-        let refused = restore(&[&["--account", USER], more].concat());
-        let said = String::from_utf8_lossy(&refused.stderr);
-        assert!(refused.status.code() == Some(1) && said.contains(advice), "{refused:?}");
+    let assert_refused = |extra_args: &[&str], advice: &str| {
+        let refused = restore(&[&["--account", USER], extra_args].concat());
+        let stderr = String::from_utf8_lossy(&refused.stderr);
+        assert!(
+            refused.status.code() == Some(1) && stderr.contains(advice),
+            "{refused:?}"
+        );
     };
     let mut imap = Imap::log_in(cluster.port(1, 143), USER, "demo").unwrap();
     imap.untagged("CREATE Board").unwrap();
     imap.untagged(r#"SETMETADATA Board (/private/comment "minutes")"#)
         .unwrap();
-    imap.append("Board", "", EARLY, true).unwrap();
-    done(&["backup", "run", "--to", place]);
-    done(&["backup", "schedule", "--log-every", "1"]);
-    imap.append("Board", "\\Flagged red", LATE, true).unwrap();
+    imap.append("Board", "", BASE_SNAPSHOT_MESSAGE, true).unwrap();
+    run_tool(&["backup", "run", "--to", destination]);
+    run_tool(&["backup", "schedule", "--log-every", "1"]);
+    imap.append("Board", "\\Flagged red", LOG_ONLY_MESSAGE, true).unwrap();
     let at = jiff::Timestamp::now().to_string();
     let is_archived = || {
         Some(restored(&["--dry-run"]))
@@ -67,18 +74,18 @@ fn purged_folder_is_restored_beside_or_in_place_without_duplicates() {
     };
     retry_while_temporary(|_| true, is_archived).unwrap();
     imap.untagged("DELETE Board").unwrap();
-    done(&["mailbox", "forget", USER, "--all"]);
+    run_tool(&["mailbox", "forget", USER, "--all"]);
 
     for mode in ["--keep-days=1", "--in-place"] {
-        let [first, again] = [(); 2].map(|()| restored(&["--at", &at, mode]));
-        assert_eq!([&first["messages"], &again["messages"], &again["present"]], [2, 0, 2]);
+        let [first, second] = [(); 2].map(|()| restored(&["--at", &at, mode]));
+        assert_eq!([&first["messages"], &second["messages"], &second["present"]], [2, 0, 2]);
         assert_has_both(&mut imap, &first["folders"][0]["into"]);
         let listed = imap.untagged("LIST \"\" *").unwrap();
         assert!(!listed.contains("Restored") && listed.contains("Board") == (mode == "--in-place"));
     }
 
     imap.untagged("DELETE Board").unwrap();
-    done(&["account", "quota", USER, "1"]);
+    run_tool(&["account", "quota", USER, "1"]);
     assert_refused(&["--at", &at, "--in-place"], "--over-quota");
     let all = restore(&["--all-accounts", "--at", &at, "--in-place", "--over-quota"]);
     let all: Value = serde_json::from_slice(&all.stdout).unwrap();
@@ -86,19 +93,19 @@ fn purged_folder_is_restored_beside_or_in_place_without_duplicates() {
 
     // The restore finds a removed account in its former state. An account that has taken over the address does not get the
     // removed account's mail.
-    done(&["account", "remove", USER]);
-    done(&["account", "address", "add", "user2@demo.test", USER]);
+    run_tool(&["account", "remove", USER]);
+    run_tool(&["account", "address", "add", "user2@demo.test", USER]);
     assert_refused(&["--at", &at], "--to");
     assert_refused(&["--at", "2020-01-01"], "the oldest is --at 20");
-    let given = restored(&["--at", &at, "--to", "user2@demo.test", "--subject", "LOG"]);
-    assert_eq!(given["messages"], 1);
+    let restored_to_other = restored(&["--at", &at, "--to", "user2@demo.test", "--subject", "LOG"]);
+    assert_eq!(restored_to_other["messages"], 1);
 
     let events = String::from_utf8(cluster.tool(&["events"]).stdout).unwrap();
     assert!(
         events.contains("backup restore") && !events.contains("backup-key"),
         "{events}"
     );
-    let replayed = &cluster.tool_json(&["backup", "check", place, "--key"])["replayed"];
+    let replayed = &cluster.tool_json(&["backup", "check", destination, "--key"])["replayed"];
     assert!(
         replayed["findings"] == json!([]) && replayed["accounts"] != 0,
         "{replayed}"
@@ -108,22 +115,22 @@ fn purged_folder_is_restored_beside_or_in_place_without_duplicates() {
 #[test]
 fn restore_past_archive_end_is_refused_only_if_changes_are_missing() {
     let cluster = Cluster::start(SHAPE);
-    let place = cluster.dir().with_file_name("archive");
-    let place = place.to_str().unwrap();
-    let restore = |more: &[&str]| {
-        let output = cluster.tool(&[&["backup", "restore", place, "--dry-run"], more].concat());
+    let destination = cluster.dir().with_file_name("archive");
+    let destination = destination.to_str().unwrap();
+    let restore = |extra_args: &[&str]| {
+        let output = cluster.tool(&[&["backup", "restore", destination, "--dry-run"], extra_args].concat());
         (output.status.code(), String::from_utf8(output.stderr).unwrap())
     };
-    let assert_says = |more: &[&str], words: &[&str]| {
-        let (status, said) = restore(more);
+    let assert_says = |extra_args: &[&str], expected_texts: &[&str]| {
+        let (status, output_text) = restore(extra_args);
         assert!(
-            status == Some(1) && words.iter().all(|word| said.contains(word)),
-            "{more:?}: {said}"
+            status == Some(1) && expected_texts.iter().all(|word| output_text.contains(word)),
+            "{extra_args:?}: {output_text}"
         );
     };
     let mut imap = Imap::log_in(cluster.port(1, 143), USER, "demo").unwrap();
     assert_eq!(
-        cluster.tool_json(&["backup", "run", "--to", place])["is_complete"],
+        cluster.tool_json(&["backup", "run", "--to", destination])["is_complete"],
         true
     );
     assert!(
@@ -135,15 +142,15 @@ fn restore_past_archive_end_is_refused_only_if_changes_are_missing() {
     // A node writes its first segment of each group immediately. The next segment is due an hour later.
     imap.untagged("CREATE Early").unwrap();
     for group in 0..=1 {
-        let first_segment = || fs::read_dir(format!("{place}/groups/{group}/log")).ok()?.next();
+        let first_segment = || fs::read_dir(format!("{destination}/groups/{group}/log")).ok()?.next();
         retry_while_temporary(|_| true, || first_segment().ok_or("no segment"))
             .unwrap()
             .unwrap();
     }
     assert_eq!(cluster.tool_json(&["backup", "run"])["is_complete"], true);
-    let idle = jiff::Timestamp::now().to_string();
+    let idle_time = jiff::Timestamp::now().to_string();
     assert_says(
-        &["--account", USER, "--folder", "Late", "--at", &idle],
+        &["--account", USER, "--folder", "Late", "--at", &idle_time],
         &["there was no folder"],
     );
 
@@ -151,18 +158,18 @@ fn restore_past_archive_end_is_refused_only_if_changes_are_missing() {
     let added = cluster.tool_with_stdin("a password", &["account", "add", "new@demo.test", "--password-stdin"]);
     assert!(added.status.success(), "{added:?}");
     let now = jiff::Timestamp::now().to_string();
-    for more in [
+    for extra_args in [
         &["--account", USER, "--folder", "Late", "--at", &now][..],
         &["--account", USER, "--folder", "Late"],
         &["--account", USER, "--at", &now],
         &["--account", "new@demo.test", "--at", &now],
         &["--all-accounts", "--at", &now],
     ] {
-        assert_says(more, &["the archive ends at 20", "Z; try again in 3600 s"]);
+        assert_says(extra_args, &["the archive ends at 20", "Z; try again in 3600 s"]);
     }
-    for more in [&["--at", &idle][..], &["--at", &now, "--accept-gap"], &[]] {
-        let (status, said) = restore(&[&["--account", USER], more].concat());
-        assert_eq!(status, Some(0), "{more:?}: {said}");
+    for extra_args in [&["--at", &idle_time][..], &["--at", &now, "--accept-gap"], &[]] {
+        let (status, output_text) = restore(&[&["--account", USER], extra_args].concat());
+        assert_eq!(status, Some(0), "{extra_args:?}: {output_text}");
     }
     assert!(cluster.tool(&["backup", "stop"]).status.success());
     assert_says(
@@ -185,31 +192,38 @@ fn lost_pack_loses_only_its_messages_and_check_lists_them() {
         }
         imap.append("INBOX", "", &message, true).unwrap();
     }
-    imap.append("INBOX", "", EARLY, true).unwrap();
+    imap.append("INBOX", "", BASE_SNAPSHOT_MESSAGE, true).unwrap();
     let dir = cluster.dir().with_file_name("archive");
-    let place = dir.to_str().unwrap();
+    let destination = dir.to_str().unwrap();
     assert_eq!(
-        cluster.tool_json(&["backup", "run", "--to", place])["is_complete"],
+        cluster.tool_json(&["backup", "run", "--to", destination])["is_complete"],
         true
     );
     let key = cluster.destroy_all_nodes(1, 1).join("admin/backup.key");
-    let restore = ["backup", "restore", place, "--cluster", "--key", key.to_str().unwrap()];
+    let restore = [
+        "backup",
+        "restore",
+        destination,
+        "--cluster",
+        "--key",
+        key.to_str().unwrap(),
+    ];
 
     let packs = fs::read_dir(dir.join("groups/1/packs")).unwrap();
     let packs = Vec::from_iter(packs.map(|entry| entry.unwrap().path()));
     let has_only_bodies = |pack: &PathBuf| {
-        let aside = dir.with_file_name("aside");
-        fs::rename(pack, &aside).unwrap();
+        let moved_pack = dir.with_file_name("aside");
+        fs::rename(pack, &moved_pack).unwrap();
         let refused = cluster.tool(&[&restore[..], &["--dry-run"]].concat());
         assert!(!refused.status.success(), "{refused:?}");
-        String::from_utf8_lossy(&refused.stderr).contains("--accept-gap") || fs::rename(&aside, pack).is_err()
+        String::from_utf8_lossy(&refused.stderr).contains("--accept-gap") || fs::rename(&moved_pack, pack).is_err()
     };
     assert!(packs.iter().any(has_only_bodies));
-    let founded = cluster.tool(&[&restore[..], &["--accept-gap"]].concat());
-    let said = String::from_utf8_lossy(&founded.stderr);
+    let bootstrap_output = cluster.tool(&[&restore[..], &["--accept-gap"]].concat());
+    let stderr = String::from_utf8_lossy(&bootstrap_output.stderr);
     assert!(
-        founded.status.code() == Some(3) && said.contains(": large\n"),
-        "{founded:?}"
+        bootstrap_output.status.code() == Some(3) && stderr.contains(": large\n"),
+        "{bootstrap_output:?}"
     );
     cluster.start_demo();
     assert_backup_lacks_bodies(&cluster);
@@ -232,23 +246,26 @@ fn lost_pack_loses_only_its_messages_and_check_lists_them() {
         }
     };
     assert_eq!((1..=9).filter(is_refused).count(), findings.len());
-    assert_eq!(imap.fetch("10", "BODY.PEEK[]").unwrap()[0].octets, EARLY);
+    assert_eq!(
+        imap.fetch("10", "BODY.PEEK[]").unwrap()[0].octets,
+        BASE_SNAPSHOT_MESSAGE
+    );
 }
 
 /// Backs up a cluster whose group 1 has lost bodies.
 fn assert_backup_lacks_bodies(cluster: &Cluster) {
     let dir = cluster.dir().with_file_name("next");
-    let place = dir.to_str().unwrap();
-    let found = |arguments: &[&str]| -> Value {
+    let destination = dir.to_str().unwrap();
+    let backup_json = |arguments: &[&str]| -> Value {
         let output = cluster.tool(&[&["backup", "--json"], arguments].concat());
         assert_eq!(output.status.code(), Some(3), "{output:?}");
         serde_json::from_slice(&output.stdout).unwrap()
     };
-    let missing = &found(&["run", "--to", place])["missing"][0];
+    let missing = &backup_json(&["run", "--to", destination])["missing"][0];
     let pieces = &missing["pieces"];
     assert!(missing["group"] == 1 && pieces.as_u64() > Some(0), "{missing}");
-    assert_eq!(&found(&["status"])["groups"][1]["base"]["missing_pieces"], pieces);
-    assert_eq!(&found(&["check", place])["lost_bodies"], pieces);
+    assert_eq!(&backup_json(&["status"])["groups"][1]["base"]["missing_pieces"], pieces);
+    assert_eq!(&backup_json(&["check", destination])["lost_bodies"], pieces);
     let url = format!("http://127.0.0.1:{}/metrics", cluster.port(1, 91));
     let page = std::process::Command::new("curl").args(["-sSf", &url]).output();
     let metrics = String::from_utf8(page.unwrap().stdout).unwrap();

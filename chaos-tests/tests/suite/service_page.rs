@@ -7,7 +7,7 @@ use std::process::Command;
 
 use chaos_tests::process::{Cluster, PrivateNetwork, Shape};
 
-const HOSTILE: &str = "<script>alert(1)</script> & \"more\"";
+const HOSTILE_TEXT: &str = "<script>alert(1)</script> & \"more\"";
 
 /// Prints the values of a profile's account, and the types of its parts.
 const READ_PROFILE: &str = "
@@ -17,21 +17,21 @@ print([part['PayloadType'] for part in parts], parts[-1]['EmailAddress'], parts[
 ";
 
 /// Runs a program that must succeed in the cluster's directory, and returns its output.
-fn run(cluster: &Cluster, line: &str, more: &[&str]) -> String {
+fn run(cluster: &Cluster, line: &str, extra_args: &[&str]) -> String {
     let mut words = line.split(' ');
     let mut command = Command::new(words.next().expect("a program"));
-    let ended = command
+    let output = command
         .args(words)
-        .args(more)
+        .args(extra_args)
         .current_dir(cluster.dir())
         .output()
         .expect("it is installed");
     assert!(
-        ended.status.success(),
+        output.status.success(),
         "{line}: {}",
-        String::from_utf8_lossy(&ended.stderr)
+        String::from_utf8_lossy(&output.stderr)
     );
-    String::from_utf8_lossy(&ended.stdout).into_owned()
+    String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
 /// A browser that trusts the cluster's CA, follows redirects, and keeps cookies.
@@ -48,14 +48,14 @@ fn url(cluster: &Cluster, node: u16, path: &str) -> String {
 }
 
 fn tool(cluster: &Cluster, arguments: &[&str], status: i32) -> String {
-    let ended = cluster.tool(arguments);
-    let said = String::from_utf8_lossy(&[ended.stdout, ended.stderr].concat()).into_owned();
-    assert_eq!(ended.status.code(), Some(status), "{said}");
-    said
+    let output = cluster.tool(arguments);
+    let output_text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+    assert_eq!(output.status.code(), Some(status), "{output_text}");
+    output_text
 }
 
 #[track_caller]
-fn assert_has(text: &str, parts: &[&str]) {
+fn assert_contains_all(text: &str, parts: &[&str]) {
     for part in parts {
         assert!(text.contains(part), "no {part:?} in {text}");
     }
@@ -72,7 +72,7 @@ fn autoconfig_serves_settings_without_revealing_accounts(cluster: &Cluster) {
         );
         curl(cluster, &["-H", &host, &url])
     };
-    assert_has(
+    assert_contains_all(
         &autoconfig("a@Second.test."),
         &["<domain>second.test<", &format!("<port>{imaps}<")],
     );
@@ -81,7 +81,7 @@ fn autoconfig_serves_settings_without_revealing_accounts(cluster: &Cluster) {
         "Evolution would prefer it"
     );
     assert_eq!(autoconfig("user1@demo.test"), autoconfig("nobody@demo.test"));
-    assert_has(&autoconfig("a@other.test"), &["no mailboxes for other.test"]);
+    assert_contains_all(&autoconfig("a@other.test"), &["no mailboxes for other.test"]);
 
     let autodiscover = |local: &str, domain: &str| {
         let request =
@@ -89,12 +89,12 @@ fn autoconfig_serves_settings_without_revealing_accounts(cluster: &Cluster) {
         let url = format!("http://localhost:{}/Autodiscover/Autodiscover.xml", cluster.port(1, 80));
         curl(cluster, &["-d", &request, &url]).replace(local, "NAME")
     };
-    assert_has(
+    assert_contains_all(
         &autodiscover("nobody", "second.test"),
         &["<LoginName>NAME@second.test<", &format!("<Port>{imaps}<")],
     );
     assert_eq!(autodiscover("user1", "demo.test"), autodiscover("nobody", "demo.test"));
-    assert_has(&autodiscover("nobody", "other.test"), &["<ErrorCode>500<"]);
+    assert_contains_all(&autodiscover("nobody", "other.test"), &["<ErrorCode>500<"]);
 
     let profile = url(cluster, 1, "/mail.mobileconfig?emailaddress=%3Cr%26d@second.test");
     curl(
@@ -113,13 +113,13 @@ fn autoconfig_serves_settings_without_revealing_accounts(cluster: &Cluster) {
 }
 
 fn the_page_shows_a_blocked_port_and_an_announcement_as_text(cluster: &Cluster, network: &PrivateNetwork) {
-    assert_has(&tool(cluster, &["selftest"], 0), &["on site only", "leads to TLS"]);
+    assert_contains_all(&tool(cluster, &["selftest"], 0), &["on site only", "leads to TLS"]);
     tool(cluster, &["announce", "\u{1b}[2J"], 1);
-    tool(cluster, &["announce", HOSTILE], 0);
+    tool(cluster, &["announce", HOSTILE_TEXT], 0);
     network.refuse(cluster.port(2, 993));
     let page = curl(cluster, &["-i", "--http2", &url(cluster, 1, "/")]);
     let finding = format!("Port {} of server n2: the connection is refused.", cluster.port(2, 993));
-    assert_has(
+    assert_contains_all(
         &page,
         &[
             "HTTP/2 200",
@@ -135,10 +135,10 @@ fn the_page_shows_a_blocked_port_and_an_announcement_as_text(cluster: &Cluster, 
         "openssl x509 -in ca.crt -inform DER -noout -fingerprint -sha256",
         &[],
     );
-    assert_has(&page, &[sum.trim().split_once('=').expect("a value").1]);
-    assert_has(&tool(cluster, &["selftest"], 3), &["closed at n2", &finding]);
+    assert_contains_all(&page, &[sum.trim().split_once('=').expect("a value").1]);
+    assert_contains_all(&tool(cluster, &["selftest"], 3), &["closed at n2", &finding]);
     cluster.nodes().for_each(|node| network.refuse(cluster.port(node, 25)));
-    assert_has(&tool(cluster, &["selftest", "--json"], 4), &[r#""verdict": "down""#]);
+    assert_contains_all(&tool(cluster, &["selftest", "--json"], 4), &[r#""verdict": "down""#]);
     network.heal();
     tool(cluster, &["announce", "--withdraw", "1"], 0);
     tool(cluster, &["announce", "--withdraw", "1"], 1);
@@ -149,7 +149,7 @@ fn other_servers_get_the_mta_sts_policy_and_the_selftest_compares_it(cluster: &m
     let shown = cluster
         .line("MTA-STS policy: ")
         .replace("MTA-STS policy: curl", "curl -i --noproxy '*'");
-    assert_has(
+    assert_contains_all(
         &run(cluster, "sh -c", &[&shown]),
         &[
             "content-type: text/plain",
@@ -157,11 +157,11 @@ fn other_servers_get_the_mta_sts_policy_and_the_selftest_compares_it(cluster: &m
         ],
     );
     let other_host = url(cluster, 1, "/.well-known/mta-sts.txt");
-    assert_has(&curl(cluster, &["-i", &other_host]), &[" 404", "no MTA-STS policy"]);
+    assert_contains_all(&curl(cluster, &["-i", &other_host]), &[" 404", "no MTA-STS policy"]);
     let metrics = curl(cluster, &[&format!("http://127.0.0.1:{}/metrics", cluster.port(1, 91))]);
-    assert_has(&metrics, &["holdfast_mta_sts_requests_total{result=\"served\"} 1\n"]);
-    assert_has(&tool(cluster, &["selftest"], 0), &["TLS policy (MTA-STS)"]);
-    let written = fs::read_to_string(cluster.file()).expect("the demo wrote it");
+    assert_contains_all(&metrics, &["holdfast_mta_sts_requests_total{result=\"served\"} 1\n"]);
+    assert_contains_all(&tool(cluster, &["selftest"], 0), &["TLS policy (MTA-STS)"]);
+    let original_config = fs::read_to_string(cluster.file()).expect("the demo wrote it");
     for (old, new, finding) in [
         (
             "\"enforce\"",
@@ -174,32 +174,32 @@ fn other_servers_get_the_mta_sts_policy_and_the_selftest_compares_it(cluster: &m
             "lacks a name that MTA-STS needs",
         ),
     ] {
-        fs::write(cluster.file(), written.replace(old, new)).expect("it can be changed");
-        assert_has(&tool(cluster, &["selftest"], 3), &[finding]);
+        fs::write(cluster.file(), original_config.replace(old, new)).expect("it can be changed");
+        assert_contains_all(&tool(cluster, &["selftest"], 3), &[finding]);
     }
-    fs::write(cluster.file(), written).expect("it can be changed");
+    fs::write(cluster.file(), original_config).expect("it can be changed");
 }
 
-fn the_own_ca_is_a_fault_where_certificates_are_ordered(cluster: &Cluster) {
-    let written = fs::read_to_string(cluster.file()).expect("the demo wrote it");
-    let ordering = format!("{written}\n[acme]\ndirectory = 'https://ca.demo.test/directory'\n");
-    fs::write(cluster.file(), ordering).expect("it can be changed");
-    assert_has(
+fn cluster_ca_certificate_is_a_fault_when_acme_is_configured(cluster: &Cluster) {
+    let original_config = fs::read_to_string(cluster.file()).expect("the demo wrote it");
+    let acme_config = format!("{original_config}\n[acme]\ndirectory = 'https://ca.demo.test/directory'\n");
+    fs::write(cluster.file(), acme_config).expect("it can be changed");
+    assert_contains_all(
         &tool(cluster, &["selftest"], 4),
         &["the certificate is from an unknown authority"],
     );
-    fs::write(cluster.file(), written).expect("it can be changed");
+    fs::write(cluster.file(), original_config).expect("it can be changed");
 }
 
-fn a_port_that_is_switched_off_is_proved_closed(cluster: &Cluster, network: &PrivateNetwork) {
-    let written = fs::read_to_string(cluster.file()).expect("the demo wrote it");
-    let off = written.replace("state_dir", "listeners.pop3.enabled = false\nstate_dir");
-    fs::write(cluster.file(), off).expect("it can be changed");
-    assert_has(&tool(cluster, &["selftest"], 3), &["open by mistake"]);
+fn disabled_port_is_verified_closed(cluster: &Cluster, network: &PrivateNetwork) {
+    let original_config = fs::read_to_string(cluster.file()).expect("the demo wrote it");
+    let disabled_config = original_config.replace("state_dir", "listeners.pop3.enabled = false\nstate_dir");
+    fs::write(cluster.file(), disabled_config).expect("it can be changed");
+    assert_contains_all(&tool(cluster, &["selftest"], 3), &["open by mistake"]);
     cluster.nodes().for_each(|node| network.refuse(cluster.port(node, 110)));
-    assert_has(&tool(cluster, &["selftest"], 0), &["closed on purpose"]);
+    assert_contains_all(&tool(cluster, &["selftest"], 0), &["closed on purpose"]);
     network.heal();
-    fs::write(cluster.file(), written).expect("it can be changed");
+    fs::write(cluster.file(), original_config).expect("it can be changed");
 }
 
 fn nodes_may_request_only_reports_from_each_other(cluster: &Cluster) {
@@ -214,7 +214,7 @@ fn nodes_may_request_only_reports_from_each_other(cluster: &Cluster) {
     assert_eq!([status("node"), status("account/list")], ["200", "404"]);
 }
 
-fn users_and_a_signed_in_administrator_see_a_node_that_is_away(cluster: &mut Cluster) {
+fn users_and_a_signed_in_administrator_see_a_node_that_is_down(cluster: &mut Cluster) {
     let status = |path: &str| {
         curl(
             cluster,
@@ -223,23 +223,23 @@ fn users_and_a_signed_in_administrator_see_a_node_that_is_away(cluster: &mut Clu
     };
     assert_eq!([status("/admin"), status("/admin/sign-in?pass=AAAA")], ["403", "403"]);
     let link = tool(cluster, &["sign-in"], 0);
-    assert_has(
+    assert_contains_all(
         &curl(cluster, &[link.trim()]),
         &["n3/shelf2", "any one node", "No mail waits", "founder"],
     );
     cluster.stop_node(3);
     cluster.wait_for_leaders();
     let admin = curl(cluster, &[&url(cluster, 2, "/admin")]);
-    assert_has(&admin, &["n1/shelf1", "n3/shelf1 (down)", "no loss of a node"]);
+    assert_contains_all(&admin, &["n1/shelf1", "n3/shelf1 (down)", "no loss of a node"]);
     cluster.wait_for_events(&[], &["node-stops"]);
     let page = curl(cluster, &[&url(cluster, 2, "/")]);
-    assert_has(
+    assert_contains_all(
         &page,
         &["Mail works", "Server n3 does not answer.", "Server n3 was shut down"],
     );
     assert!(!page.contains("shelf"), "{page}");
-    let left = curl(cluster, &["-i", "-d", "", &url(cluster, 2, "/admin/sign-out")]);
-    assert_has(&left, &["set-cookie: __Host-pass=; Max-Age=0;"]);
+    let sign_out_response = curl(cluster, &["-i", "-d", "", &url(cluster, 2, "/admin/sign-out")]);
+    assert_contains_all(&sign_out_response, &["set-cookie: __Host-pass=; Max-Age=0;"]);
 }
 
 fn an_owner_makes_an_app_password_that_the_administrator_revokes(cluster: &Cluster) {
@@ -248,14 +248,14 @@ fn an_owner_makes_an_app_password_that_the_administrator_revokes(cluster: &Clust
     let (_, rest) = page.split_once("\"secret\">").expect("the page shows it");
     let user = format!("user2@demo.test:{}", rest.split_once('<').expect("its end").0);
     let imaps = format!("imaps://localhost:{}/", cluster.port(2, 993));
-    assert_has(&curl(cluster, &["-u", &user, &imaps]), &["INBOX"]);
+    assert_contains_all(&curl(cluster, &["-u", &user, &imaps]), &["INBOX"]);
     let list = ["account", "app-password", "list", "user2@demo.test", "--json"];
-    assert_has(&tool(cluster, &list, 0), &["\"phone\"", "made_ms"]);
+    assert_contains_all(&tool(cluster, &list, 0), &["\"phone\"", "made_ms"]);
     let revoke = ["account", "app-password", "revoke", "user2@demo.test", "phone"];
     tool(cluster, &revoke, 0);
-    assert_has(&tool(cluster, &revoke, 1), &["has no app password"]);
-    let lacking = tool(cluster, &["account", "list", "--without-scram", "--json"], 0);
-    assert_eq!(lacking.trim(), "[]");
+    assert_contains_all(&tool(cluster, &revoke, 1), &["has no app password"]);
+    let without_scram = tool(cluster, &["account", "list", "--without-scram", "--json"], 0);
+    assert_eq!(without_scram.trim(), "[]");
 }
 
 #[test]
@@ -270,8 +270,8 @@ fn i33_service_page_and_selftest_report_client_visible_state() {
     other_servers_get_the_mta_sts_policy_and_the_selftest_compares_it(&mut cluster);
     an_owner_makes_an_app_password_that_the_administrator_revokes(&cluster);
     the_page_shows_a_blocked_port_and_an_announcement_as_text(&cluster, &network);
-    the_own_ca_is_a_fault_where_certificates_are_ordered(&cluster);
-    a_port_that_is_switched_off_is_proved_closed(&cluster, &network);
+    cluster_ca_certificate_is_a_fault_when_acme_is_configured(&cluster);
+    disabled_port_is_verified_closed(&cluster, &network);
     nodes_may_request_only_reports_from_each_other(&cluster);
-    users_and_a_signed_in_administrator_see_a_node_that_is_away(&mut cluster);
+    users_and_a_signed_in_administrator_see_a_node_that_is_down(&mut cluster);
 }

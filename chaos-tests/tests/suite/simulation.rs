@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use chaos_tests::sim::growth::{self, AcceptedRisk, Change};
-use chaos_tests::sim::journal::NEXT;
+use chaos_tests::sim::journal::NEXT_LEVEL;
 use chaos_tests::sim::level_rules::{self, LevelRule};
 use chaos_tests::sim::rules::{self, Rule};
 use chaos_tests::sim::world::{Machine, World};
@@ -30,14 +30,14 @@ fn run_seeds(seeds: std::ops::Range<u64>, shape: Shape) -> Vec<Report> {
 #[test]
 fn three_nodes_lose_and_duplicate_nothing() {
     let reports = run_seeds(1..13, Shape::THREE_NODES);
-    for happened in ["newer program", "older program", "level raised"] {
+    for fault_name in ["newer program", "older program", "level raised"] {
         let mut faults = reports.iter().flat_map(|report| report.faults.keys());
-        assert!(faults.any(|fault| *fault == happened), "no {happened}");
+        assert!(faults.any(|fault| *fault == fault_name), "no {fault_name}");
     }
-    let at_next = reports.iter().filter(|report| report.level == NEXT).count();
+    let runs_at_next_level = reports.iter().filter(|report| report.level == NEXT_LEVEL).count();
     assert!(
-        (1..reports.len()).contains(&at_next),
-        "{at_next} clusters ended at the next level"
+        (1..reports.len()).contains(&runs_at_next_level),
+        "{runs_at_next_level} clusters ended at the next level"
     );
 }
 
@@ -56,42 +56,42 @@ fn five_nodes_with_three_voters_lose_and_duplicate_nothing() {
 
 #[test]
 fn groups_are_added_and_resized_with_a_fault_at_each_step() {
-    let mut struck = BTreeMap::new();
+    let mut fault_counts = BTreeMap::new();
     for seed in 800..803 {
         let report = sim::seats::run(seed).unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
         assert!(report.acknowledged > 100, "seed {seed} did next to nothing: {report:?}");
-        struck.extend(report.faults);
+        fault_counts.extend(report.faults);
     }
     for what in sim::seats::MOMENTS.iter().chain(&["lost replica", "goal taken back"]) {
-        assert!(struck.contains_key(what), "no {what}: {struck:?}");
+        assert!(fault_counts.contains_key(what), "no {what}: {fault_counts:?}");
     }
 }
 
 #[test]
 fn node_and_shelf_changes_survive_a_fault_at_each_step() {
-    let mut struck = BTreeMap::new();
+    let mut fault_counts = BTreeMap::new();
     for seed in 900..902 {
         let report = growth::run(seed).unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
         assert!(
             report.acknowledged > 100 && report.successions >= 10,
             "seed {seed}: {report:?}"
         );
-        struck.extend(report.faults);
+        fault_counts.extend(report.faults);
     }
     for what in growth::MOMENTS.iter().chain(&["power cut", "lost disk"]) {
-        assert!(struck.contains_key(what), "no {what}: {struck:?}");
+        assert!(fault_counts.contains_key(what), "no {what}: {fault_counts:?}");
     }
 }
 
 #[test]
 fn checker_detects_that_a_risky_change_weakens_a_group() {
-    for (change, consent, seen) in [
+    for (change, consent, expected_text) in [
         (Change::ExchangeNode, AcceptedRisk::RiskyDrain, "share a node"),
         (Change::RemoveNode, AcceptedRisk::RiskyRemoval, "is given up"),
     ] {
         let outcome = growth::run_changes(902, &[change], consent);
-        let is_seen = matches!(&outcome, Err(Violation::Weakened { what, .. }) if what.contains(seen));
-        assert!(is_seen, "{change:?}: {outcome:?}");
+        let is_detected = matches!(&outcome, Err(Violation::Weakened { what, .. }) if what.contains(expected_text));
+        assert!(is_detected, "{change:?}: {outcome:?}");
     }
 }
 
@@ -137,7 +137,7 @@ async fn settled_world(seed: u64, groups: u32) -> Arc<World> {
         ..Shape::THREE_NODES
     };
     let world = Arc::new(World::new(seed, shape));
-    world.compares.store(false, Ordering::Relaxed);
+    world.compares_replicas.store(false, Ordering::Relaxed);
     world.start_all().await.expect("it starts");
     nemesis::heal(&world).await.expect("every group takes writes");
     simulation::sleep(Duration::from_secs(40)).await;
@@ -158,9 +158,9 @@ fn leaders(world: &World) -> BTreeMap<GroupId, ReplicaId> {
 fn idle_groups_keep_their_leaders_and_share_frames() {
     simulation::run(700, async {
         let world = settled_world(700, 60).await;
-        let (led, calls) = (leaders(&world), world.network.calls(Class::Vote));
+        let (initial_leaders, calls) = (leaders(&world), world.network.calls(Class::Vote));
         simulation::sleep(Duration::from_secs(10)).await;
-        assert_eq!((led.len(), &led), (60, &leaders(&world)));
+        assert_eq!((initial_leaders.len(), &initial_leaders), (60, &leaders(&world)));
         // Almost 600 of the calls are liveness messages, and 120 are roll calls. Together they replace 2,400 heartbeats.
         let calls = world.network.calls(Class::Vote) - calls;
         assert!((600..800).contains(&calls), "{calls} calls in ten seconds");
@@ -168,9 +168,9 @@ fn idle_groups_keep_their_leaders_and_share_frames() {
 }
 
 /// Returns the machine that leads the first group, and the other machines.
-fn leading_first(world: &World) -> (&Machine, Vec<&Machine>) {
+fn first_group_leader_and_others(world: &World) -> (&Machine, Vec<&Machine>) {
     let leader = leaders(world)[&world.groups[0].group];
-    let (leading, others): (Vec<_>, _) = world.machines.iter().partition(|machine| machine.runs(leader));
+    let (leading, others): (Vec<_>, _) = world.machines.iter().partition(|machine| machine.runs_replica(leader));
     (leading[0], others)
 }
 
@@ -192,14 +192,14 @@ fn idle_group_accepts_a_write_immediately() {
 fn a_follower_that_misses_the_roll_call_does_not_unseat_the_leader() {
     simulation::run(705, async {
         let world = settled_world(705, 1).await;
-        let (led, (_, others)) = (leaders(&world), leading_first(&world));
+        let (initial_leaders, (_, others)) = (leaders(&world), first_group_leader_and_others(&world));
         // The downtime is too short for the node to count as dead. The replica starts without a leader, and would get the votes
         // of the idle replicas.
         world.crash(others[0], Crash::KeepAll);
         world.start(others[0]).await.expect("it starts");
         for _ in 0..100 {
             simulation::sleep(Duration::from_millis(100)).await;
-            assert_eq!(leaders(&world), led);
+            assert_eq!(leaders(&world), initial_leaders);
         }
     });
 }
@@ -209,11 +209,11 @@ fn reads_of_all_groups_share_round_trips() {
     simulation::run(706, async {
         let world = settled_world(706, 30).await;
         let (_, replicator) = world.machines[0].replicator().expect("it runs");
-        let (calls, within) = (world.network.calls(Class::Vote), Duration::from_secs(1));
+        let (calls, read_timeout) = (world.network.calls(Class::Vote), Duration::from_secs(1));
         let reads = world
             .groups
             .iter()
-            .map(|plan| replicator.read_index(plan.group, within));
+            .map(|plan| replicator.read_index(plan.group, read_timeout));
         assert!(futures::future::join_all(reads).await.iter().all(Result::is_ok));
         let calls = world.network.calls(Class::Vote) - calls;
         assert!((2..15).contains(&calls), "{calls} calls, signs of life included");
@@ -225,23 +225,35 @@ fn d6_deposed_leader_confirms_no_read() {
     for seed in 707..712 {
         simulation::run(seed, async move {
             let world = settled_world(seed, 1).await;
-            let (group, (old, others)) = (world.groups[0].group, leading_first(&world));
-            let [at_old, at_other] = [old, others[0]].map(|machine| machine.replicator().expect("it runs").1);
+            let (group, (old_leader, others)) = (world.groups[0].group, first_group_leader_and_others(&world));
+            let [old_replicator, other_replicator] =
+                [old_leader, others[0]].map(|machine| machine.replicator().expect("it runs").1);
             // The other replicas elect a new leader at once. The old leader does not learn of the election, and still considers
             // them alive.
-            at_old.set_unfit_shelves(old.disks.iter().map(|(shelf, _)| *shelf).collect());
-            others.iter().for_each(|other| world.network.cut(other.id, old.id));
-            while !others.iter().any(|other| other.runs(leaders(&world)[&group])) {
+            old_replicator.set_unfit_shelves(old_leader.disks.iter().map(|(shelf, _)| *shelf).collect());
+            others
+                .iter()
+                .for_each(|other| world.network.cut(other.id, old_leader.id));
+            while !others.iter().any(|other| other.runs_replica(leaders(&world)[&group])) {
                 simulation::sleep(Duration::from_millis(1)).await;
             }
-            client::append(&at_other, group, 1, 1, false)
+            client::append(&other_replicator, group, 1, 1, false)
                 .await
                 .expect("two are left");
-            let within = Duration::from_secs(5);
-            let written = at_other.read_index(group, within).await.expect("two are left");
-            assert!(at_old.leads(group));
+            let read_timeout = Duration::from_secs(5);
+            let written = other_replicator
+                .read_index(group, read_timeout)
+                .await
+                .expect("two are left");
+            assert!(old_replicator.leads(group));
             world.network.heal();
-            assert!(at_old.read_index(group, within).await.expect("all are back") >= written);
+            assert!(
+                old_replicator
+                    .read_index(group, read_timeout)
+                    .await
+                    .expect("all are back")
+                    >= written
+            );
         });
     }
 }
@@ -250,15 +262,20 @@ fn d6_deposed_leader_confirms_no_read() {
 fn silent_leader_exit_is_detected() {
     simulation::run(701, async {
         let world = settled_world(701, 2).await;
-        let led = leaders(&world);
+        let initial_leaders = leaders(&world);
         for (_, replicator) in world.machines.iter().filter_map(|machine| machine.replicator()) {
-            for leader in led.values() {
+            for leader in initial_leaders.values() {
                 replicator.stop_replica(*leader).await;
             }
         }
         simulation::sleep(Duration::from_secs(10)).await;
-        let now = leaders(&world);
-        assert!(now.len() == led.len() && now.iter().all(|(group, leader)| led[group] != *leader));
+        let current_leaders = leaders(&world);
+        assert!(
+            current_leaders.len() == initial_leaders.len()
+                && current_leaders
+                    .iter()
+                    .all(|(group, leader)| initial_leaders[group] != *leader)
+        );
     });
 }
 
@@ -279,13 +296,13 @@ fn node_crash_during_election_causes_no_wait_for_a_timeout() {
             simulation::sleep(Duration::from_millis(ms)).await;
             world.crash(machine_of(others[victim].1).expect("it is there"), Crash::KeepAll);
             replicator.set_unfit_shelves(Vec::new());
-            let died = simulation::elapsed();
+            let crashed_at = simulation::elapsed();
             let appended = client::append(&replicator, plan.group, 1, ms, false).await;
             appended.expect("two are left");
-            let took = simulation::elapsed() - died;
+            let elapsed = simulation::elapsed() - crashed_at;
             assert!(
-                took < Duration::from_millis(ELECTION_TIMEOUT_MS_MIN),
-                "{:?} died after {ms} ms, and no writes for {took:?}",
+                elapsed < Duration::from_millis(ELECTION_TIMEOUT_MS_MIN),
+                "{:?} died after {ms} ms, and no writes for {elapsed:?}",
                 others[victim].0
             );
             nemesis::heal(&world).await.expect("every group takes writes");
@@ -312,10 +329,10 @@ fn commit_index_is_piggybacked_on_the_next_entry() {
 
 #[test]
 fn same_seed_gives_the_same_run() {
-    let once = sim::run(7, Shape::THREE_NODES).expect("holds");
-    let again = sim::run(7, Shape::THREE_NODES).expect("holds");
-    assert_eq!(once, again);
-    assert_ne!(once.digest, sim::run(8, Shape::THREE_NODES).expect("holds").digest);
+    let first_run = sim::run(7, Shape::THREE_NODES).expect("holds");
+    let second_run = sim::run(7, Shape::THREE_NODES).expect("holds");
+    assert_eq!(first_run, second_run);
+    assert_ne!(first_run.digest, sim::run(8, Shape::THREE_NODES).expect("holds").digest);
 }
 
 /// Seeds for the runs with a disabled rule.
@@ -327,8 +344,8 @@ fn assert_rule_is_needed<R: std::fmt::Debug>(rule: R, run: impl Fn(u64, bool) ->
             panic!("{rule:?} holds, and seed {seed} fails: {violation}");
         }
     }
-    let mut without = SEEDS.filter_map(|seed| run(seed, false).err());
-    let violation = without.next().unwrap_or_else(|| panic!("nobody misses {rule:?}"));
+    let mut violations = SEEDS.filter_map(|seed| run(seed, false).err());
+    let violation = violations.next().unwrap_or_else(|| panic!("nobody misses {rule:?}"));
     println!("without {rule:?}: {violation}");
 }
 

@@ -5,12 +5,12 @@ use std::path::PathBuf;
 
 use chaos_tests::process::client::{Smtp, SmtpProtocol};
 use chaos_tests::process::{Cluster, Shape};
-use chaos_tests::trace::{Call, Tracer, acknowledgements, may_trace, shelves_with};
+use chaos_tests::trace::{Call, Tracer, acknowledgements, may_trace, shelves_with_durable_copy};
 
 /// Set this environment variable to skip the test on a machine that does not allow ptrace.
 const SKIP_ENV: &str = "HOLDFAST_WITHOUT_PTRACE";
 /// A majority of three replicas.
-const SHELVES_AT_LEAST: usize = 2;
+const SYNCED_SHELVES_MIN: usize = 2;
 /// Messages of each protocol; the last one takes several pieces of 256 KiB.
 const MESSAGES: usize = 6;
 const LARGE_BYTES: usize = 600_000;
@@ -63,9 +63,9 @@ fn send(cluster: &Cluster, dialect: SmtpProtocol, node: u16, standard_port: u16)
 
 /// Directories of all shelves, as the kernel names them.
 fn shelves(cluster: &Cluster) -> Vec<PathBuf> {
-    let of_node = |node: u16| (1..=Shape::SMALL.shelves).map(move |shelf| (node, shelf));
+    let shelves_of_node = |node: u16| (1..=Shape::SMALL.shelves).map(move |shelf| (node, shelf));
     let dir = |(node, shelf)| cluster.node_dir(node).join(format!("shelf{shelf}"));
-    let dirs = cluster.nodes().flat_map(of_node).map(dir);
+    let dirs = cluster.nodes().flat_map(shelves_of_node).map(dir);
     dirs.map(|dir| dir.canonicalize().expect("the shelf is there"))
         .collect()
 }
@@ -81,9 +81,9 @@ fn ensure_synced(calls: &[Call], port: u16, markers: &[String], shelves: &[PathB
         let reply = &acknowledgement.reply.arguments;
         assert!(reply.contains("\"250 2.0.0 "), "{marker}: {reply}");
         let took_us = acknowledgement.reply.began_us - acknowledgement.end_of_data.ended_us;
-        let synced = shelves_with(calls, acknowledgement, marker, shelves);
+        let synced = shelves_with_durable_copy(calls, acknowledgement, marker, shelves);
         assert!(
-            synced.len() >= SHELVES_AT_LEAST,
+            synced.len() >= SYNCED_SHELVES_MIN,
             "{marker} was acknowledged after {took_us} us, durable on {synced:?} alone"
         );
     }

@@ -8,11 +8,11 @@ fn rolling_upgrade_and_rollback_lose_no_acknowledged_mail() {
     let older = upgrade::simulate_older();
     let report = upgrade::run(older.path()).unwrap_or_else(|violation| panic!("{violation}"));
     println!("{report}");
-    assert_eq!(report.older_knows.map(|level| level + 1), Some(report.level));
+    assert_eq!(report.older_max_level.map(|level| level + 1), Some(report.level));
     let counts = &report.counts;
-    let done = [counts.lmtp, counts.appended, counts.moved, counts.flagged];
+    let operation_counts = [counts.lmtp, counts.appended, counts.moved, counts.flagged];
     assert!(
-        done.iter().all(|count| *count > 10),
+        operation_counts.iter().all(|count| *count > 10),
         "next to nothing was done: {report}"
     );
 }

@@ -50,14 +50,14 @@ pub fn issue(
         Recipient::Admin(name) => authority.admin(name, now),
         Recipient::Service(config) => authority.service(config, now),
     }?;
-    let at = tls::CertificateFiles::named(dir, recipient.file_name());
+    let paths = tls::CertificateFiles::named(dir, recipient.file_name());
     let mut files = Files::default();
     files.add(NewFile::public(
         dir.join(tls::AUTHORITY_FILE),
         authority.certificate_pem(),
     ));
-    files.add(NewFile::public(at.chain.clone(), &issued.certificate_pem));
-    files.add(NewFile::secret(at.key.clone(), &issued.key_pem));
+    files.add(NewFile::public(paths.chain.clone(), &issued.certificate_pem));
+    files.add(NewFile::secret(paths.key.clone(), &issued.key_pem));
     files.write()?;
-    Ok(at)
+    Ok(paths)
 }

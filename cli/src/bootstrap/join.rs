@@ -33,7 +33,7 @@ impl JoiningNode<'_> {
             .ok()?
             .node()
             .ok()?;
-        let is_usable = self.has(PLAN_FILE) && saved.cluster == cluster.cluster && !cluster.has_removed(id);
+        let is_usable = self.has_file(PLAN_FILE) && saved.cluster == cluster.cluster && !cluster.has_removed(id);
         saved
             .node(self.node.name.as_str())
             .filter(|entry| is_usable && entry.id == id)
@@ -42,17 +42,17 @@ impl JoiningNode<'_> {
 
     /// Whether a node has initialized its shelves with these files.
     pub(crate) fn was_used(&self) -> bool {
-        self.has(SHELVES_CREATED_FILE)
+        self.has_file(SHELVES_CREATED_FILE)
     }
 
-    fn has(&self, file: &str) -> bool {
+    fn has_file(&self, file: &str) -> bool {
         self.dir.join(file).exists()
     }
 
     /// Creates an entry for the node with new ids.
     pub(crate) fn new_entry(&self) -> anyhow::Result<NodeEntry> {
         ensure!(
-            !self.has(PLAN_FILE) && !self.was_used(),
+            !self.has_file(PLAN_FILE) && !self.was_used(),
             "{} has the files of an earlier node: move them away, or name another directory with --out",
             self.dir.display()
         );
@@ -60,11 +60,11 @@ impl JoiningNode<'_> {
             .node
             .shelves
             .iter()
-            .map(|dir| random_id().map(|id| ShelfEntry::of(ShelfId(id), dir)));
+            .map(|dir| random_id().map(|id| ShelfEntry::from_config(ShelfId(id), dir)));
         Ok(NodeEntry {
             id: self.node.id.map_or_else(|| random_id().map(NodeId), Ok)?,
             name: self.node.name.to_string(),
-            reach: Some(NodeEndpoint::of(self.node)),
+            reach: Some(NodeEndpoint::from_config(self.node)),
             shelves: shelves.collect::<Result<_, _>>()?,
         })
     }
@@ -88,8 +88,8 @@ impl JoiningNode<'_> {
         let mut files = Files::owned_like(self.dir);
         files.add(NewFile::inventory(self.dir, &inventory)?);
         add_node(&mut files, self.dir, authority, &issued, (config, &service), plan)?;
-        let was_started = self.has(INVENTORY_FILE) || self.has(&format!("{INVENTORY_FILE}.new"));
-        if was_started && !self.has(PLAN_FILE) && !self.was_used() && self.dir != config.admin_dir {
+        let was_started = self.has_file(INVENTORY_FILE) || self.has_file(&format!("{INVENTORY_FILE}.new"));
+        if was_started && !self.has_file(PLAN_FILE) && !self.was_used() && self.dir != config.admin_dir {
             files.remove_leftovers()?;
         }
         files.write()

@@ -88,12 +88,15 @@ pub enum BootstrapError {
 
 /// Formats the paths, truncating a long list.
 fn format_paths(paths: &[PathBuf]) -> String {
-    const SHOWN: usize = 4;
-    let shown = paths.iter().take(SHOWN).map(|path| path.display().to_string());
+    const SHOWN_PATHS_MAX: usize = 4;
+    let shown = paths
+        .iter()
+        .take(SHOWN_PATHS_MAX)
+        .map(|path| path.display().to_string());
     let shown = shown.collect::<Vec<_>>().join(", ");
-    match paths.len().checked_sub(SHOWN) {
+    match paths.len().checked_sub(SHOWN_PATHS_MAX) {
         None | Some(0) => shown,
-        Some(more) => format!("{shown} and {more} more"),
+        Some(omitted) => format!("{shown} and {omitted} more"),
     }
 }
 
@@ -120,17 +123,17 @@ pub struct PlannedCluster {
 /// When a target file already exists, or a certificate cannot be created.
 pub fn prepare(
     config: &ClusterConfig,
-    places: NodeLocations<'_>,
+    locations: NodeLocations<'_>,
     default_quota_bytes: Option<u64>,
     now: SystemTime,
 ) -> Result<PlannedCluster, BootstrapError> {
-    ClusterDraft::new(config, places, RecoveryKey::generate()?, now)?.plan_empty(default_quota_bytes)
+    ClusterDraft::new(config, locations, RecoveryKey::generate()?, now)?.plan_empty(default_quota_bytes)
 }
 
 /// The ids and keys of a new cluster, without its groups.
 pub struct ClusterDraft<'a> {
     config: &'a ClusterConfig,
-    places: NodeLocations<'a>,
+    locations: NodeLocations<'a>,
     now: SystemTime,
     cluster: ClusterId,
     nodes: Vec<NodePlan>,
@@ -147,23 +150,23 @@ impl<'a> ClusterDraft<'a> {
     /// When `locations` does not match the cluster file, or a certificate cannot be created.
     pub fn new(
         config: &'a ClusterConfig,
-        places: NodeLocations<'a>,
+        locations: NodeLocations<'a>,
         recovery_key: RecoveryKey,
         now: SystemTime,
     ) -> Result<Self, BootstrapError> {
-        if let Some(unknown) = places.local_nodes.iter().find(|name| config.node(name).is_none()) {
+        if let Some(unknown) = locations.local_nodes.iter().find(|name| config.node(name).is_none()) {
             return Err(BootstrapError::NoNode(unknown.clone()));
         }
         let hosts: BTreeSet<&str> = config.nodes.iter().map(|node| node.host.as_str()).collect();
-        if places.local_nodes.is_empty() && hosts.len() > 1 {
+        if locations.local_nodes.is_empty() && hosts.len() > 1 {
             return Err(BootstrapError::SeveralMachines);
         }
         let (nodes, authority) = (plan::nodes(config)?, Authority::generate(&config.name, now)?);
         let certificates = config.nodes.iter().zip(&nodes);
-        let certificates = certificates.map(|(node, planned)| authority.node(planned.id, &node.host, None, now));
+        let certificates = certificates.map(|(node, node_plan)| authority.node(node_plan.id, &node.host, None, now));
         Ok(Self {
             config,
-            places,
+            locations,
             now,
             cluster: plan::cluster_id(config)?,
             certificates: certificates.collect::<Result<_, _>>()?,
@@ -213,20 +216,20 @@ impl<'a> ClusterDraft<'a> {
     }
 
     fn plan_files(&self, plan: BootstrapPlan, source: Option<&BackupSource>) -> Result<PlannedCluster, BootstrapError> {
-        let (config, places, authority) = (self.config, self.places, &self.authority);
+        let (config, locations, authority) = (self.config, self.locations, &self.authority);
         verify_recovery_key(&self.recovery_key, &plan, authority)?;
         let mut files = Files::default();
         let mut bundles = Vec::new();
         add_admin(&mut files, config, authority, self.now)?;
         let service = authority.service(config, self.now)?;
         for (node, issued) in config.nodes.iter().zip(&self.certificates) {
-            let here =
-                places.local_nodes.is_empty() || places.local_nodes.iter().any(|name| name == node.name.as_str());
-            let dir = if here {
+            let is_local =
+                locations.local_nodes.is_empty() || locations.local_nodes.iter().any(|name| name == node.name.as_str());
+            let dir = if is_local {
                 files.must_be_empty(node.shelves.iter().map(|shelf| shelf.path.clone()));
                 node.state_dir.clone()
             } else {
-                let dir = places.bundles.join(node.name.as_str());
+                let dir = locations.bundles.join(node.name.as_str());
                 bundles.push((node.name.clone(), dir.clone()));
                 dir
             };
@@ -262,11 +265,11 @@ fn add_admin(
     authority: &Authority,
     now: SystemTime,
 ) -> Result<(), BootstrapError> {
-    let admin = authority.admin(&plan::admin(), now)?;
-    let at = config.admin_certificate();
+    let admin = authority.admin(&plan::first_admin_name(), now)?;
+    let paths = config.admin_certificate();
     files.add(NewFile::public(config.admin_authority(), authority.certificate_pem()));
-    files.add(NewFile::public(at.chain, &admin.certificate_pem));
-    files.add(NewFile::secret(at.key, &admin.key_pem));
+    files.add(NewFile::public(paths.chain, &admin.certificate_pem));
+    files.add(NewFile::secret(paths.key, &admin.key_pem));
     Ok(())
 }
 
@@ -286,9 +289,9 @@ fn add_node(
     files.add(NewFile::public(node.chain, &issued.certificate_pem));
     files.add(NewFile::secret(node.key, &issued.key_pem));
     if config.service.certificate.is_none() {
-        let at = tls::CertificateFiles::named(dir, "service");
-        files.add(NewFile::public(at.chain, &service.certificate_pem));
-        files.add(NewFile::secret(at.key, &service.key_pem));
+        let service_paths = tls::CertificateFiles::named(dir, "service");
+        files.add(NewFile::public(service_paths.chain, &service.certificate_pem));
+        files.add(NewFile::secret(service_paths.key, &service.key_pem));
     }
     files.add(NewFile::secret(dir.join(PLAN_FILE), &plan.to_toml()?));
     Ok(())

@@ -28,13 +28,13 @@ use super::BootstrapError;
 
 const DAY: Duration = Duration::from_secs(86_400);
 /// Certificates are backdated by a day, for machines whose clocks are behind.
-const BACKDATED: Duration = DAY;
-const AUTHORITY_DAYS: u32 = 20 * 365;
-const MEMBER_DAYS: u32 = 10 * 365;
+const BACKDATE_PERIOD: Duration = DAY;
+const AUTHORITY_VALIDITY_DAYS: u32 = 20 * 365;
+const MEMBER_VALIDITY_DAYS: u32 = 10 * 365;
 /// The longest validity that mail clients accept, even from a manually added CA.
-const SERVICE_DAYS: u32 = 825;
+const SERVICE_VALIDITY_DAYS: u32 = 825;
 
-const _: () = assert!(SERVICE_DAYS < MEMBER_DAYS && MEMBER_DAYS < AUTHORITY_DAYS);
+const _: () = assert!(SERVICE_VALIDITY_DAYS < MEMBER_VALIDITY_DAYS && MEMBER_VALIDITY_DAYS < AUTHORITY_VALIDITY_DAYS);
 
 /// A certificate with its key.
 pub struct IssuedCertificate {
@@ -56,12 +56,14 @@ impl Authority {
     /// # Errors
     /// When random bytes are unavailable, or the time is outside the range of X.509.
     pub fn generate(cluster: &Name, now: SystemTime) -> Result<Self, BootstrapError> {
-        const WHAT: &str = "the CA";
-        let mut params = params(format!("Holdfast cluster {cluster} CA"), AUTHORITY_DAYS, now);
+        const ERROR_SUBJECT: &str = "the CA";
+        let mut params = certificate_params(format!("Holdfast cluster {cluster} CA"), AUTHORITY_VALIDITY_DAYS, now);
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
-        let key = key(WHAT)?;
-        let certificate = params.self_signed(&key).map_err(|error| pki_error(WHAT, &error))?;
+        let key = generate_key(ERROR_SUBJECT)?;
+        let certificate = params
+            .self_signed(&key)
+            .map_err(|error| pki_error(ERROR_SUBJECT, &error))?;
         Ok(Self {
             issuer: Issuer::new(params, key),
             certificate_pem: certificate.pem(),
@@ -73,16 +75,16 @@ impl Authority {
     /// # Errors
     /// When the certificate or the key cannot be parsed, or they do not match.
     pub fn restore(certificate_pem: &str, key_der: &[u8]) -> Result<Self, BootstrapError> {
-        const WHAT: &str = "certificates";
-        let key = KeyPair::try_from(key_der).map_err(|error| pki_error(WHAT, &error))?;
+        const ERROR_SUBJECT: &str = "certificates";
+        let key = KeyPair::try_from(key_der).map_err(|error| pki_error(ERROR_SUBJECT, &error))?;
         let certificate =
             CertificateDer::from_pem_slice(certificate_pem.as_bytes()).map_err(|_| BootstrapError::OtherAuthority)?;
-        let public = key.public_key_raw();
+        let public_key = key.public_key_raw();
         // Only the certificate for this key contains the key's public point.
-        if !certificate.windows(public.len()).any(|part| part == public) {
+        if !certificate.windows(public_key.len()).any(|part| part == public_key) {
             return Err(BootstrapError::OtherAuthority);
         }
-        let issuer = Issuer::from_ca_cert_der(&certificate, key).map_err(|error| pki_error(WHAT, &error))?;
+        let issuer = Issuer::from_ca_cert_der(&certificate, key).map_err(|error| pki_error(ERROR_SUBJECT, &error))?;
         Ok(Self {
             issuer,
             certificate_pem: certificate_pem.to_owned(),
@@ -124,7 +126,14 @@ impl Authority {
         let min_serial = registered_key.map_or(1, |key| key.admission.saturating_add(1));
         let serial = u64::try_from(now_ms).unwrap_or(0).max(min_serial);
         let usage = [ServerAuth, ClientAuth];
-        self.issue("a node's certificate", names, &usage, Some(serial), MEMBER_DAYS, now)
+        self.issue(
+            "a node's certificate",
+            names,
+            &usage,
+            Some(serial),
+            MEMBER_VALIDITY_DAYS,
+            now,
+        )
     }
 
     /// Issues a certificate for an administrator.
@@ -134,7 +143,14 @@ impl Authority {
     pub fn admin(&self, name: &Name, now: SystemTime) -> Result<IssuedCertificate, BootstrapError> {
         let names = vec![tls::admin_name(name)];
         let usage = [ExtendedKeyUsagePurpose::ClientAuth];
-        self.issue("the administrator's certificate", names, &usage, None, MEMBER_DAYS, now)
+        self.issue(
+            "the administrator's certificate",
+            names,
+            &usage,
+            None,
+            MEMBER_VALIDITY_DAYS,
+            now,
+        )
     }
 
     /// Issues a certificate for mail clients. It covers all names of the service and of the MTA-STS policy, and the hosts of all
@@ -144,12 +160,16 @@ impl Authority {
     /// When the certificate cannot be signed.
     pub fn service(&self, config: &ClusterConfig, now: SystemTime) -> Result<IssuedCertificate, BootstrapError> {
         let service = &config.service;
-        let own = [service.certificate_names(), service.policy_hosts()].concat();
-        let mut names = Vec::from_iter(own.iter().map(ToString::to_string));
+        let service_names = [service.certificate_names(), service.policy_hosts()].concat();
+        let mut names = Vec::from_iter(service_names.iter().map(ToString::to_string));
         // The policy may also name third-party hosts, which this CA must not certify.
         let exchangers = service.mta_sts.iter().flat_map(|policy| {
-            let is_own = |host: &&String| policy.domains.iter().any(|domain| is_within_zone(host, domain));
-            policy.mx.iter().filter(|host| !host.starts_with('*')).filter(is_own)
+            let is_in_policy_domain = |host: &&String| policy.domains.iter().any(|domain| is_within_zone(host, domain));
+            policy
+                .mx
+                .iter()
+                .filter(|host| !host.starts_with('*'))
+                .filter(is_in_policy_domain)
         });
         for name in exchangers.chain(config.nodes.iter().map(|node| &node.host)) {
             if !names.contains(name) {
@@ -162,7 +182,7 @@ impl Authority {
             names,
             &usage,
             None,
-            SERVICE_DAYS,
+            SERVICE_VALIDITY_DAYS,
             now,
         )
     }
@@ -176,7 +196,7 @@ impl Authority {
         days: u32,
         now: SystemTime,
     ) -> Result<IssuedCertificate, BootstrapError> {
-        let mut params = params(names.first().cloned().unwrap_or_default(), days, now);
+        let mut params = certificate_params(names.first().cloned().unwrap_or_default(), days, now);
         for name in names {
             params.subject_alt_names.push(match name.parse::<IpAddr>() {
                 Ok(address) => SanType::IpAddress(address),
@@ -187,7 +207,7 @@ impl Authority {
         params.use_authority_key_identifier_extension = true;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.extended_key_usages = usage.to_vec();
-        let key = key(what)?;
+        let key = generate_key(what)?;
         let certificate = params
             .signed_by(&key, &self.issuer)
             .map_err(|error| pki_error(what, &error))?;
@@ -198,18 +218,18 @@ impl Authority {
     }
 }
 
-fn key(what: &'static str) -> Result<KeyPair, BootstrapError> {
+fn generate_key(what: &'static str) -> Result<KeyPair, BootstrapError> {
     KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256).map_err(|error| pki_error(what, &error))
 }
 
-fn params(common_name: String, days: u32, now: SystemTime) -> CertificateParams {
+fn certificate_params(common_name: String, days: u32, now: SystemTime) -> CertificateParams {
     // RFC 5280 bounds a common name to 64 characters.
     let common_name: String = common_name.chars().take(64).collect();
     let mut params = CertificateParams::default();
     params.distinguished_name = rcgen::DistinguishedName::new();
     params.distinguished_name.push(DnType::CommonName, common_name);
     let since_1970 = now.duration_since(UNIX_EPOCH).unwrap_or_default();
-    params.not_before = date_time_ymd(1970, 1, 1) + since_1970.saturating_sub(BACKDATED);
+    params.not_before = date_time_ymd(1970, 1, 1) + since_1970.saturating_sub(BACKDATE_PERIOD);
     params.not_after = date_time_ymd(1970, 1, 1) + since_1970 + DAY * days;
     params
 }

@@ -65,7 +65,7 @@ pub(super) fn policy(default_quota_bytes: Option<u64>) -> PolicyPlan {
 }
 
 /// The name of a cluster's first administrator.
-pub(super) fn admin() -> Name {
+pub(super) fn first_admin_name() -> Name {
     "founder".parse().expect("a legal name")
 }
 

@@ -87,9 +87,9 @@ impl RecoveryKey {
         let mut nonce = [0; NONCE_LEN];
         rand::fill(&mut nonce).map_err(|_| RecoveryError::Random)?;
         let mut sealed = secret.to_vec();
-        let bound = Nonce::assume_unique_for_key(nonce);
+        let unique_nonce = Nonce::assume_unique_for_key(nonce);
         self.cipher()?
-            .seal_in_place_append_tag(bound, associated_data(cluster), &mut sealed)
+            .seal_in_place_append_tag(unique_nonce, associated_data(cluster), &mut sealed)
             .map_err(|_| RecoveryError::Seal)?;
         Ok(STANDARD.encode([&[VERSION][..], &nonce, &sealed].concat()))
     }
@@ -106,13 +106,13 @@ impl RecoveryKey {
             return Err(RecoveryError::Damaged);
         }
         let mut secret = sealed.to_vec();
-        let bound = Nonce::assume_unique_for_key(*nonce);
-        let opened = self
+        let unique_nonce = Nonce::assume_unique_for_key(*nonce);
+        let plaintext_len = self
             .cipher()?
-            .open_in_place(bound, associated_data(cluster), &mut secret)
+            .open_in_place(unique_nonce, associated_data(cluster), &mut secret)
             .map_err(|_| RecoveryError::WrongKey)?
             .len();
-        secret.truncate(opened);
+        secret.truncate(plaintext_len);
         Ok(secret)
     }
 
@@ -126,34 +126,34 @@ impl RecoveryKey {
 
     fn checksum(&self) -> u32 {
         let hash = digest(&SHA256, &[PURPOSE, &self.0].concat());
-        let first = hash
+        let hash_prefix = hash
             .as_ref()
             .iter()
             .take(4)
             .fold(0_u32, |sum, byte| sum << 8 | u32::from(*byte));
-        first >> (32 - 5 * CHECK_CHARS)
+        hash_prefix >> (32 - 5 * CHECK_CHARS)
     }
 }
 
 fn associated_data(cluster: ClusterId) -> Aad<[u8; 17]> {
-    let mut bound = [VERSION; 17];
-    bound[1..].copy_from_slice(&cluster.0);
-    Aad::from(bound)
+    let mut aad = [VERSION; 17];
+    aad[1..].copy_from_slice(&cluster.0);
+    Aad::from(aad)
 }
 
 /// The lowest five bits as a character.
-fn character(value: u32) -> char {
+fn encode_char(value: u32) -> char {
     char::from(ALPHABET[(value & 31) as usize])
 }
 
-fn value(character: char) -> Option<u32> {
-    let plain = match character.to_ascii_uppercase() {
+fn decode_char(character: char) -> Option<u32> {
+    let normalized = match character.to_ascii_uppercase() {
         'O' => '0',
         'I' | 'L' => '1',
         other => other,
     };
-    let at = ALPHABET.iter().position(|letter| char::from(*letter) == plain)?;
-    u32::try_from(at).ok()
+    let index = ALPHABET.iter().position(|letter| char::from(*letter) == normalized)?;
+    u32::try_from(index).ok()
 }
 
 impl fmt::Display for RecoveryKey {
@@ -165,11 +165,11 @@ impl fmt::Display for RecoveryKey {
             count += 8;
             while count >= 5 {
                 count -= 5;
-                characters.push(character(bits >> count));
+                characters.push(encode_char(bits >> count));
             }
         }
         let checksum = self.checksum();
-        characters.extend((0..CHECK_CHARS).rev().map(|at| character(checksum >> (5 * at))));
+        characters.extend((0..CHECK_CHARS).rev().map(|index| encode_char(checksum >> (5 * index))));
         let groups = characters
             .chunks(GROUP_CHARS)
             .map(|group| group.iter().collect::<String>());
@@ -193,14 +193,14 @@ impl FromStr for RecoveryKey {
             return Err(InvalidRecoveryKey::Length(characters.len()));
         }
         let mut values = Vec::with_capacity(characters.len());
-        for read in characters {
-            values.push(value(read).ok_or(InvalidRecoveryKey::Character(read))?);
+        for input_char in characters {
+            values.push(decode_char(input_char).ok_or(InvalidRecoveryKey::Character(input_char))?);
         }
         let (key_values, check_values) = values.split_at(KEY_CHARS);
         let mut key = [0; KEY_BYTES];
         let (mut bits, mut count, mut bytes) = (0_u32, 0, key.iter_mut());
-        for five in key_values {
-            bits = bits << 5 | five;
+        for digit in key_values {
+            bits = bits << 5 | digit;
             count += 5;
             if count >= 8 {
                 count -= 8;
@@ -210,7 +210,7 @@ impl FromStr for RecoveryKey {
             }
         }
         let key = Self(key);
-        let checksum = check_values.iter().fold(0, |sum, five| sum << 5 | five);
+        let checksum = check_values.iter().fold(0, |sum, digit| sum << 5 | digit);
         if key.checksum() == checksum {
             Ok(key)
         } else {
@@ -246,10 +246,10 @@ mod tests {
     #[test]
     fn mistyped_character_is_detected() {
         let text = RecoveryKey(*b"abcdefghijklmnopqrst").to_string();
-        for (at, was) in text.char_indices().filter(|(_, c)| *c != '-') {
-            let other = if was == 'X' { "Y" } else { "X" };
+        for (index, original) in text.char_indices().filter(|(_, c)| *c != '-') {
+            let other = if original == 'X' { "Y" } else { "X" };
             let mut misread = text.clone();
-            misread.replace_range(at..=at, other);
+            misread.replace_range(index..=index, other);
             assert_eq!(
                 misread.parse::<RecoveryKey>(),
                 Err(InvalidRecoveryKey::Checksum),
@@ -257,8 +257,8 @@ mod tests {
             );
         }
         assert_eq!("ABC".parse::<RecoveryKey>(), Err(InvalidRecoveryKey::Length(3)));
-        let odd = text.replacen(&text[..1], "U", 1);
-        assert_eq!(odd.parse::<RecoveryKey>(), Err(InvalidRecoveryKey::Character('U')));
+        let invalid = text.replacen(&text[..1], "U", 1);
+        assert_eq!(invalid.parse::<RecoveryKey>(), Err(InvalidRecoveryKey::Character('U')));
     }
 
     #[test]
@@ -276,10 +276,10 @@ mod tests {
     fn damaged_ciphertext_is_rejected() {
         let key = RecoveryKey::generate().unwrap();
         let sealed = STANDARD.decode(key.seal(CLUSTER, b"the key").unwrap()).unwrap();
-        for at in 0..sealed.len() {
+        for index in 0..sealed.len() {
             let mut damaged = sealed.clone();
-            damaged[at] ^= 1;
-            assert!(key.open(CLUSTER, &STANDARD.encode(damaged)).is_err(), "byte {at}");
+            damaged[index] ^= 1;
+            assert!(key.open(CLUSTER, &STANDARD.encode(damaged)).is_err(), "byte {index}");
         }
         for text in ["", "AQ==", "not base 64"] {
             assert_eq!(key.open(CLUSTER, text), Err(RecoveryError::Damaged));

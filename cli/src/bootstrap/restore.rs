@@ -12,7 +12,7 @@ use cluster_config::{
     SHELVES_CREATED_FILE, SHELVES_CREATED_NOTE, ShelfDir, tls,
 };
 
-use super::write::{Files, NewFile, temporary};
+use super::write::{Files, NewFile, temporary_path};
 use super::{Authority, BootstrapError, add_node};
 
 /// What a node has lost.
@@ -37,7 +37,7 @@ impl LostNodeState<'_> {
             paths.extend([files.chain, files.key]);
         }
         paths.extend(self.shelves.iter().map(|shelf| shelf.path.join(NEW_SHELF_FILE)));
-        let paths = paths.into_iter().flat_map(|path| [temporary(&path), path]);
+        let paths = paths.into_iter().flat_map(|path| [temporary_path(&path), path]);
         paths.filter(|path| path.symlink_metadata().is_ok()).collect()
     }
 }
@@ -54,10 +54,10 @@ pub fn restore(
     now: SystemTime,
 ) -> Result<(), BootstrapError> {
     let name = lost.node.name.as_str();
-    let planned = inventory
+    let entry = inventory
         .node(name)
         .ok_or_else(|| BootstrapError::NotInCluster(name.to_owned()))?;
-    let issued = authority.node(planned.id, &lost.node.host, inventory.key(planned.id), now)?;
+    let issued = authority.node(entry.id, &lost.node.host, inventory.key(entry.id), now)?;
     let service = authority.service(config, now)?;
     let mut files = Files::owned_like(lost.state_dir);
     files.must_be_empty(lost.shelves.iter().map(|shelf| shelf.path.clone()));

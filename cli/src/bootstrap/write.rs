@@ -53,18 +53,18 @@ impl NewFile {
         parent(&self.path)
     }
 
-    fn temporary(&self) -> PathBuf {
-        temporary(&self.path)
+    fn temporary_path(&self) -> PathBuf {
+        temporary_path(&self.path)
     }
 
     fn write(&self) -> io::Result<()> {
-        let temporary = self.temporary();
+        let temporary = self.temporary_path();
         let mut file = OpenOptions::new()
             .write(true)
             .create_new(true)
             .mode(self.mode)
             .open(&temporary)?;
-        let written = (|| {
+        let result = (|| {
             if path_exists(&self.path)? {
                 return Err(io::ErrorKind::AlreadyExists.into());
             }
@@ -72,17 +72,17 @@ impl NewFile {
             file.sync_all()?;
             fs::rename(&temporary, &self.path)
         })();
-        if written.is_err() {
+        if result.is_err() {
             // Best effort: the first error is the one that matters, and the next attempt reports any leftover file.
             let _ = fs::remove_file(&temporary);
         }
-        written?;
+        result?;
         File::open(self.dir())?.sync_all()
     }
 }
 
 /// The path that a file has until it is complete.
-pub(super) fn temporary(path: &Path) -> PathBuf {
+pub(super) fn temporary_path(path: &Path) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push(".new");
     name.into()
@@ -90,8 +90,8 @@ pub(super) fn temporary(path: &Path) -> PathBuf {
 
 /// Writes one secret file, without overwriting.
 pub(crate) fn save_secret(path: &Path, text: &str) -> Result<(), BootstrapError> {
-    let written = NewFile::secret(path.to_owned(), text).write();
-    written.map_err(|error| write_error(path, error))
+    let result = NewFile::secret(path.to_owned(), text).write();
+    result.map_err(|error| write_error(path, error))
 }
 
 /// Replaces the inventory in `dir`.
@@ -112,7 +112,7 @@ pub(crate) fn save_inventory(dir: &Path, inventory: &Inventory) -> Result<(), Bo
 #[derive(Default)]
 pub(super) struct Files {
     files: Vec<NewFile>,
-    empty: Vec<PathBuf>,
+    required_empty_dirs: Vec<PathBuf>,
     /// The user and group that will own all files. `None` means the user and group of this process.
     owner: Option<(u32, u32)>,
 }
@@ -120,9 +120,9 @@ pub(super) struct Files {
 impl Files {
     /// Creates an empty set whose files get the same owner as `dir`, if `dir` exists.
     pub(super) fn owned_like(dir: &Path) -> Self {
-        let found = fs::metadata(dir).ok();
+        let dir_metadata = fs::metadata(dir).ok();
         Self {
-            owner: found.map(|found| (found.uid(), found.gid())),
+            owner: dir_metadata.map(|dir_metadata| (dir_metadata.uid(), dir_metadata.gid())),
             ..Self::default()
         }
     }
@@ -133,7 +133,7 @@ impl Files {
 
     /// Adds directories that must be empty or missing.
     pub(super) fn must_be_empty(&mut self, dirs: impl Iterator<Item = PathBuf>) {
-        self.empty.extend(dirs);
+        self.required_empty_dirs.extend(dirs);
     }
 
     /// Removes the leftovers of an interrupted attempt, in reverse order.
@@ -142,7 +142,7 @@ impl Files {
             .files
             .iter()
             .rev()
-            .flat_map(|file| [file.path.clone(), file.temporary()])
+            .flat_map(|file| [file.path.clone(), file.temporary_path()])
         {
             match fs::remove_file(&path) {
                 Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(write_error(&path, error)),
@@ -156,13 +156,13 @@ impl Files {
     pub(super) fn check(&self) -> Result<(), BootstrapError> {
         let mut conflicts = Vec::new();
         for file in &self.files {
-            for path in [file.path.clone(), file.temporary()] {
+            for path in [file.path.clone(), file.temporary_path()] {
                 if path_exists(&path).map_err(|error| write_error(&path, error))? {
                     conflicts.push(path);
                 }
             }
         }
-        for dir in &self.empty {
+        for dir in &self.required_empty_dirs {
             conflicts.extend(first_entry(dir).map_err(|error| write_error(dir, error))?);
         }
         if !conflicts.is_empty() {
@@ -182,11 +182,11 @@ impl Files {
     pub(super) fn write(&self) -> Result<(), BootstrapError> {
         self.check()?;
         let mut created = CreatedPaths::default();
-        let written = self.write_each(&mut created);
-        if written.is_err() {
+        let result = self.write_each(&mut created);
+        if result.is_err() {
             created.roll_back();
         }
-        written
+        result
     }
 
     fn write_each(&self, created: &mut CreatedPaths) -> Result<(), BootstrapError> {
@@ -270,7 +270,7 @@ fn path_exists(path: &Path) -> io::Result<bool> {
 /// Whether `dir` grants any permission to group or others. False if it does not exist.
 fn is_accessible_to_others(dir: &Path) -> io::Result<bool> {
     match fs::metadata(dir) {
-        Ok(found) => Ok(found.permissions().mode() & 0o077 != 0),
+        Ok(dir_metadata) => Ok(dir_metadata.permissions().mode() & 0o077 != 0),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
         Err(error) => Err(error),
     }

@@ -133,7 +133,7 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
     let config = global.cluster()?;
     let removed_mail_days = config.limits.removed_mail_days;
     let client = AdminClient::new(config)?;
-    let done = match account {
+    let result = match account {
         Account::Add {
             address,
             quota,
@@ -186,7 +186,7 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
             )
         }
     };
-    done.map(|()| ExitCode::SUCCESS)
+    result.map(|()| ExitCode::SUCCESS)
 }
 
 /// Looks up the account that has this address.
@@ -228,11 +228,11 @@ fn add(
         password: password.read(client.config(), address)?,
         quota_bytes: quota.map(Size::bytes),
     };
-    let made = global.block_on(client.call_any(&call))??;
-    let text = format!("{address} is account {} in group {}", made.account, made.group);
+    let created = global.block_on(client.call_any(&call))??;
+    let text = format!("{address} is account {} in group {}", created.account, created.group);
     let (what, done) = (address, "added");
     let changed = Changed { what, done };
-    global.report_done(&text, &CreatedAccount { changed, made })
+    global.report_done(&text, &CreatedAccount { changed, made: created })
 }
 
 fn set_enabled(global: &Global, client: &AdminClient, address: &str, enabled: bool) -> anyhow::Result<()> {
@@ -246,19 +246,19 @@ fn set_enabled(global: &Global, client: &AdminClient, address: &str, enabled: bo
 }
 
 /// Fetches all pages of accounts, sorted by domain and address.
-pub(crate) async fn all(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>> {
-    let mut all = Vec::new();
+pub(crate) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>> {
+    let mut accounts = Vec::new();
     let mut after = None;
     loop {
         let page = client.call_any(&ListAccounts { after }).await?;
-        all.extend(page.rows);
-        match all.last() {
+        accounts.extend(page.rows);
+        match accounts.last() {
             Some(last) if page.more => after = Some(last.account),
             _ => break,
         }
     }
-    all.sort_by(|one, other| sort_key(one).cmp(&sort_key(other)));
-    Ok(all)
+    accounts.sort_by(|left, right| sort_key(left).cmp(&sort_key(right)));
+    Ok(accounts)
 }
 
 /// Returns the domain and local part of the account's first address.
@@ -268,8 +268,8 @@ fn sort_key(account: &AccountRow) -> Option<(&str, &str)> {
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let all = global.block_on(all(client))??;
-    show(
+    let all = global.block_on(fetch_all(client))??;
+    print_accounts(
         global,
         &all,
         "there is no account yet: holdfast account add ADDRESS creates one",
@@ -277,37 +277,37 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
 }
 
 fn list_without_scram(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let (mut all, mut after) = (Vec::new(), None);
+    let (mut accounts, mut after) = (Vec::new(), None);
     loop {
         let page = global.block_on(client.call_any(&ListWithoutScram { after }))??;
-        all.extend(page.rows);
+        accounts.extend(page.rows);
         after = page.next;
         if after.is_none() {
             break;
         }
     }
-    all.sort_by(|one, other| sort_key(one).cmp(&sort_key(other)));
-    show(global, &all, "every account has keys for SCRAM")
+    accounts.sort_by(|one, other| sort_key(one).cmp(&sort_key(other)));
+    print_accounts(global, &accounts, "every account has keys for SCRAM")
 }
 
-fn show(global: &Global, all: &[AccountRow], none: &str) -> anyhow::Result<()> {
+fn print_accounts(global: &Global, accounts: &[AccountRow], empty_message: &str) -> anyhow::Result<()> {
     if global.json {
-        return output::json(&all);
+        return output::json(&accounts);
     }
-    for address in all.iter().flat_map(|account| &account.addresses) {
+    for address in accounts.iter().flat_map(|account| &account.addresses) {
         // Earlier releases accepted non-ASCII addresses. Some of those addresses look like ASCII in the table.
         if !address.is_ascii() {
-            let typed = address.as_bytes().escape_ascii();
+            let escaped = address.as_bytes().escape_ascii();
             note(&format!(
-                "only senders with SMTPUTF8 can write to $'{typed}', as bash spells it: holdfast account address replaces it"
+                "only senders with SMTPUTF8 can write to $'{escaped}', as bash spells it: holdfast account address replaces it"
             ));
         }
     }
     output::rows(&Rows {
         kind: None,
         header: &["ADDRESS", "STATE", "QUOTA", "ACCOUNT", "GROUP", "MORE ADDRESSES"],
-        rows: &all.iter().map(row).collect::<Vec<_>>(),
-        empty_text: none,
+        rows: &accounts.iter().map(row).collect::<Vec<_>>(),
+        empty_text: empty_message,
     })?;
     Ok(())
 }

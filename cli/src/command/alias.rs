@@ -47,7 +47,7 @@ pub(super) fn run(global: &Global, alias: &Alias) -> anyhow::Result<()> {
             global.block_on(add(&client, alias, targets))??;
             // The change has been applied, even if no node answers now.
             let text = match global.block_on(targets_of(&client, alias))? {
-                Ok(Some(all)) => format!("{alias} stands for {}", all.join(" ")),
+                Ok(Some(all_targets)) => format!("{alias} stands for {}", all_targets.join(" ")),
                 _ => format!(
                     "{alias} now includes {}; holdfast alias list shows all its targets",
                     targets.join(" ")
@@ -63,14 +63,17 @@ pub(super) fn run(global: &Global, alias: &Alias) -> anyhow::Result<()> {
         }
         Alias::List => list(global, &client),
         Alias::Remove { alias, targets } => {
-            let is_gone = global.block_on(remove(&client, alias, targets))??;
-            let (what, done) = match (targets.as_slice(), is_gone) {
+            let is_removed = global.block_on(remove(&client, alias, targets))??;
+            let (what, done) = match (targets.as_slice(), is_removed) {
                 ([], _) => ("anybody any more".to_owned(), "removed"),
-                (last, true) => (
-                    format!("{} any more; the alias has no targets left and was removed", last.join(" ")),
+                (last_targets, true) => (
+                    format!(
+                        "{} any more; the alias has no targets left and was removed",
+                        last_targets.join(" ")
+                    ),
                     "removed",
                 ),
-                (some, false) => (format!("{} any more", some.join(" ")), "targets removed"),
+                (removed_targets, false) => (format!("{} any more", removed_targets.join(" ")), "targets removed"),
             };
             let text = format!("{alias} does not stand for {what}");
             global.report_done(&text, &Changed { what: alias, done })
@@ -121,39 +124,42 @@ async fn remove(client: &AdminClient, alias: &str, targets: &[String]) -> anyhow
 
 /// The targets of an alias or catch-all, if it exists.
 async fn targets_of(client: &AdminClient, alias: &str) -> anyhow::Result<Option<Vec<String>>> {
-    let listed = match alias.strip_prefix('@') {
+    let normalized = match alias.strip_prefix('@') {
         Some(domain) => format!("@{}", Domain::new(domain)?),
         None => Address::new(alias)?.to_string(),
     };
-    let found = all(client).await?.into_iter().find(|row| row.address == listed);
+    let found = fetch_all(client)
+        .await?
+        .into_iter()
+        .find(|row| row.address == normalized);
     Ok(found.map(|row| row.targets))
 }
 
 /// Fetches all pages of aliases, and all catch-alls.
-pub(super) async fn all(client: &AdminClient) -> anyhow::Result<Vec<AliasRow>> {
-    let mut all: Vec<AliasRow> = Vec::new();
+pub(super) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<AliasRow>> {
+    let mut aliases: Vec<AliasRow> = Vec::new();
     let mut after = None;
     loop {
         let page = client.call_any(&ListAliases { after }).await?;
-        all.extend(page.rows);
-        match all.last() {
+        aliases.extend(page.rows);
+        match aliases.last() {
             Some(last) if page.more => after = Some(last.address.clone()),
             _ => break,
         }
     }
-    let domains = domain::all(client).await?;
+    let domains = domain::fetch_all(client).await?;
     let catch_alls = domains.into_iter().filter_map(|row| {
         Some(AliasRow {
             address: format!("@{}", row.domain),
             targets: vec![row.catch_all?],
         })
     });
-    all.extend(catch_alls);
-    Ok(all)
+    aliases.extend(catch_alls);
+    Ok(aliases)
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let all = global.block_on(all(client))??;
+    let all = global.block_on(fetch_all(client))??;
     if global.json {
         return output::json(&all);
     }

@@ -33,8 +33,8 @@ pub(super) fn run(global: &Global, announce: &Announce) -> anyhow::Result<()> {
     let (number, done) = match (announce.text.clone(), announce.withdraw) {
         (Some(text), _) => (global.block_on(client.call_any(&AddAnnouncement { text }))??, "added"),
         (None, Some(number)) => {
-            let withdrawn = global.block_on(client.call_any(&WithdrawAnnouncement { number }))?;
-            withdrawn.map_err(|error| error.with_advice("holdfast announce --list shows all announcements"))?;
+            let result = global.block_on(client.call_any(&WithdrawAnnouncement { number }))?;
+            result.map_err(|error| error.with_advice("holdfast announce --list shows all announcements"))?;
             (number, "withdrawn")
         }
         (None, None) => return list(global, &client),
@@ -48,21 +48,21 @@ pub(super) fn run(global: &Global, announce: &Announce) -> anyhow::Result<()> {
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let all = global.block_on(client.call_any(&ListAnnouncements {}))??;
+    let announcements = global.block_on(client.call_any(&ListAnnouncements {}))??;
     if global.json {
-        return output::json(&all);
+        return output::json(&announcements);
     }
-    let row = |one: AnnouncementRow| {
+    let row = |announcement: AnnouncementRow| {
         vec![
-            one.number.to_string().into(),
-            output::time(one.time_ms).into(),
-            one.text.into(),
+            announcement.number.to_string().into(),
+            output::time(announcement.time_ms).into(),
+            announcement.text.into(),
         ]
     };
     Ok(output::rows(&Rows {
         kind: None,
         header: &["NUMBER", "TIME (UTC)", "TEXT"],
-        rows: &Vec::from_iter(all.into_iter().map(row)),
+        rows: &Vec::from_iter(announcements.into_iter().map(row)),
         empty_text: "there is no announcement",
     })?)
 }

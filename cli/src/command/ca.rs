@@ -87,11 +87,18 @@ pub(super) fn run(global: &Global, ca: &Ca) -> anyhow::Result<()> {
     let config = global.cluster()?;
     let ca_data = AuthorityData::find(global, &config, issue.from.as_deref())?;
     let recipient = issue.recipient.find(&config, &ca_data)?;
-    let at = bootstrap::issue(&ca_data.authority()?, recipient, &issue.out, SystemTime::now())?;
-    let (certificate, key) = (at.chain.display().to_string(), at.key.display().to_string());
-    let next = next_step(&config, recipient);
-    let text = format!("{certificate} and {key} were created\n{next}");
-    global.report_done(&text, &IssuedFiles { certificate, key, next })
+    let paths = bootstrap::issue(&ca_data.authority()?, recipient, &issue.out, SystemTime::now())?;
+    let (certificate, key) = (paths.chain.display().to_string(), paths.key.display().to_string());
+    let instructions = next_step(&config, recipient);
+    let text = format!("{certificate} and {key} were created\n{instructions}");
+    global.report_done(
+        &text,
+        &IssuedFiles {
+            certificate,
+            key,
+            next: instructions,
+        },
+    )
 }
 
 impl AuthorityData {
@@ -106,13 +113,13 @@ impl AuthorityData {
     async fn from_cluster(config: &ClusterConfig) -> anyhow::Result<Self> {
         let client = AdminClient::new(config.clone())?;
         let authority = client.call_any(&GetAuthority {}).await?;
-        let id = |text: &str| anyhow!("a node sent the invalid id {text:?}");
+        let invalid_id = |text: &str| anyhow!("a node sent the invalid id {text:?}");
         let plan = BootstrapPlan::from_toml(&authority.founding_plan)?;
         Ok(Self {
-            cluster: authority.cluster.parse().map_err(|_| id(&authority.cluster))?,
+            cluster: authority.cluster.parse().map_err(|_| invalid_id(&authority.cluster))?,
             certificate: read(&config.admin_authority())?,
             sealed_key: authority.sealed_key,
-            inventory: authority.inventory.unwrap_or_else(|| Inventory::of(&plan)),
+            inventory: authority.inventory.unwrap_or_else(|| Inventory::from_plan(&plan)),
             plan,
         })
     }
@@ -162,11 +169,11 @@ impl RecipientArgs {
 }
 
 pub(super) fn unknown_node_message(config: &ClusterConfig, name: &str) -> String {
-    let known: Vec<&str> = config.nodes.iter().map(|node| node.name.as_str()).collect();
+    let node_names: Vec<&str> = config.nodes.iter().map(|node| node.name.as_str()).collect();
     format!(
         "{} has no node {name}: it has {}",
         config.file.display(),
-        known.join(", ")
+        node_names.join(", ")
     )
 }
 
@@ -193,7 +200,7 @@ fn next_step(config: &ClusterConfig, recipient: Recipient<'_>) -> String {
         Recipient::Admin(name) => {
             format!("give {name} the directory, to be named as admin_dir in the cluster file there")
         }
-        Recipient::Service(config_of) if config_of.service.certificate.is_some() => {
+        Recipient::Service(service_config) if service_config.service.certificate.is_some() => {
             "the cluster file names another certificate for mail clients: put both in its place, or take it out, then \
              restart the nodes one after the other"
                 .to_owned()

@@ -9,7 +9,7 @@ use tokio::time::{Instant, sleep};
 use super::{Global, note};
 use crate::admin_client::AdminClient;
 use crate::exit::NEEDS_ATTENTION;
-use crate::limits::{LOOK_EVERY, RENEWAL_WITHIN};
+use crate::limits::{POLL_INTERVAL, RENEWAL_TIMEOUT};
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Show and renew the certificates that the cluster orders by ACME
@@ -70,18 +70,18 @@ pub(super) fn run(global: &Global, certificate: &Certificate) -> anyhow::Result<
 /// Polls until the orders for these names end or time out, and returns their rows. Like the order itself, the polling survives
 /// the failure of a node.
 async fn wait_for_orders(client: &AdminClient, names: &[String]) -> Option<Vec<CertificateRow>> {
-    let (deadline, mut last) = (Instant::now() + RENEWAL_WITHIN, None);
+    let (deadline, mut last_rows) = (Instant::now() + RENEWAL_TIMEOUT, None);
     while Instant::now() < deadline {
         if let Ok(mut rows) = client.call_any(&ListCertificates {}).await {
             rows.retain(|row| names.contains(&row.name));
             if rows.iter().all(|row| row.state != CertificateState::Ordering) {
                 return Some(rows);
             }
-            last = Some(rows);
+            last_rows = Some(rows);
         }
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     }
-    last
+    last_rows
 }
 
 fn cells(row: &CertificateRow) -> Vec<Cell> {

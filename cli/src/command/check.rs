@@ -13,7 +13,7 @@ use serde::Serialize;
 use super::{Global, account, block_on, note};
 use crate::admin_client::{AdminClient, CallError};
 use crate::exit::{NEEDS_ATTENTION, NOT_DONE};
-use crate::limits::{COMPARE_AGAIN_AFTER, COMPARE_TRIES, MISSING_AWAITED, STATUS_WITHIN};
+use crate::limits::{COMPARE_ATTEMPTS_MAX, COMPARE_RETRY_DELAY, MISSING_REPLICA_TIMEOUT, STATUS_TIMEOUT};
 use crate::output::{self, Cell, Rows, Tone};
 use crate::progress::Progress;
 
@@ -51,7 +51,7 @@ struct CheckedGroup {
 }
 
 impl CheckedGroup {
-    fn of(row: GroupCheckRow, copies: CopiesRow) -> Self {
+    fn new(row: GroupCheckRow, copies: CopiesRow) -> Self {
         Self {
             group: row.group,
             bodies: row.bodies,
@@ -73,8 +73,8 @@ struct CheckedAccount {
 impl CheckReport {
     /// The exit status, and a sentence that explains the status.
     fn verdict(&self) -> (u8, Cell) {
-        let partial = self.groups.iter().filter(|of| of.copies < of.copies_of);
-        let partial: Vec<u32> = partial.map(|of| of.group).collect();
+        let partial = self.groups.iter().filter(|group| group.copies < group.copies_of);
+        let partial: Vec<u32> = partial.map(|group| group.group).collect();
         match self.findings().len() {
             0 if partial.is_empty() => (0, Tone::Good.cell("all is well: the check found nothing wrong")),
             0 => {
@@ -85,23 +85,26 @@ impl CheckReport {
                 (NOT_DONE, Tone::Warning.cell(text))
             }
             1 => (NEEDS_ATTENTION, Tone::Bad.cell("something is wrong: 1 finding")),
-            wrong => (
+            finding_count => (
                 NEEDS_ATTENTION,
-                Tone::Bad.cell(format!("something is wrong: {wrong} findings")),
+                Tone::Bad.cell(format!("something is wrong: {finding_count} findings")),
             ),
         }
     }
 
     /// All findings, each prefixed with its account or group.
     fn findings(&self) -> Vec<String> {
-        let accounts = self.accounts.iter().map(|of| (of.address.clone(), &of.row.findings));
+        let accounts = self
+            .accounts
+            .iter()
+            .map(|checked| (checked.address.clone(), &checked.row.findings));
         let groups = self
             .groups
             .iter()
-            .map(|of| (format!("group {}", of.group), &of.findings));
+            .map(|checked| (format!("group {}", checked.group), &checked.findings));
         accounts
             .chain(groups)
-            .flat_map(|(what, findings)| findings.iter().map(move |finding| format!("{what}: {finding}")))
+            .flat_map(|(subject, findings)| findings.iter().map(move |finding| format!("{subject}: {finding}")))
             .collect()
     }
 }
@@ -109,14 +112,14 @@ impl CheckReport {
 pub(super) fn run(global: &Global, arguments: &Check) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
     let progress = global.progress();
-    let checked = block_on(&progress, check(&client, arguments, &progress))??;
+    let report = block_on(&progress, check(&client, arguments, &progress))??;
     drop(progress);
     if global.json {
-        output::json(&checked)?;
+        output::json(&report)?;
     } else {
-        show(&checked)?;
+        show(&report)?;
     }
-    let (status, verdict) = checked.verdict();
+    let (status, verdict) = report.verdict();
     if output::is_terminal() && !global.json {
         output::gap()?;
         output::line(&verdict.painted())?;
@@ -131,66 +134,68 @@ async fn check(client: &AdminClient, arguments: &Check, progress: &Progress) -> 
     let (addresses, groups) = match &arguments.account {
         Some(address) => (vec![address.clone()], BTreeSet::new()),
         None => {
-            let accounts = account::all(client).await?.into_iter();
+            let accounts = account::fetch_all(client).await?.into_iter();
             // An account that is being created has no mailboxes yet.
             let created = accounts.filter(|account| account.state != "creating");
             let addresses = created.filter_map(|account| account.addresses.into_iter().next());
             (addresses.collect(), mail_groups(client).await?)
         }
     };
-    let mut checked = CheckReport {
+    let mut report = CheckReport {
         accounts: Vec::with_capacity(addresses.len()),
         groups: Vec::with_capacity(groups.len()),
     };
-    let all = addresses.len() + groups.len();
-    for (done, address) in addresses.into_iter().enumerate() {
-        progress.set_count(&format!("checking {address}"), done, all);
+    let total = addresses.len() + groups.len();
+    for (completed, address) in addresses.into_iter().enumerate() {
+        progress.set_count(&format!("checking {address}"), completed, total);
         let call = CheckAccount {
             address: address.clone(),
         };
         let row = client.call_any(&call).await;
         let mut row = row.map_err(|error| error.with_advice("holdfast account list shows all accounts"))?;
-        let mut next = arguments.mail.then_some((0, 0));
-        while let Some(from) = next {
+        let mut cursor = arguments.mail.then_some((0, 0));
+        while let Some(from) = cursor {
             let address = address.clone();
-            let read = client.call_any(&CheckMail { address, from }).await?;
-            row.findings.extend(read.findings);
-            next = read.next;
+            let page = client.call_any(&CheckMail { address, from }).await?;
+            row.findings.extend(page.findings);
+            cursor = page.next;
         }
-        checked.accounts.push(CheckedAccount { address, row });
+        report.accounts.push(CheckedAccount { address, row });
     }
-    let mut first_missed = None;
+    let mut first_incomplete_at = None;
     for group in groups {
-        let done = checked.accounts.len() + checked.groups.len();
-        progress.set_count(&format!("checking group {group}"), done, all);
+        let completed = report.accounts.len() + report.groups.len();
+        progress.set_count(&format!("checking group {group}"), completed, total);
         let row = client.call_any(&CheckGroup { group }).await?;
-        let mut copies = compare(client, group).await?;
+        let mut copies = compare_replicas(client, group).await?;
         while copies.copies < copies.copies_of
-            && first_missed.get_or_insert_with(Instant::now).elapsed() < MISSING_AWAITED
+            && first_incomplete_at.get_or_insert_with(Instant::now).elapsed() < MISSING_REPLICA_TIMEOUT
         {
-            tokio::time::sleep(COMPARE_AGAIN_AFTER).await;
-            copies = compare(client, group).await?;
+            tokio::time::sleep(COMPARE_RETRY_DELAY).await;
+            copies = compare_replicas(client, group).await?;
         }
-        checked.groups.push(CheckedGroup::of(row, copies));
+        report.groups.push(CheckedGroup::new(row, copies));
     }
-    Ok(checked)
+    Ok(report)
 }
 
 /// Compares the replicas of a group. Retries, because no node can compare during a leader change.
-pub(super) async fn compare(client: &AdminClient, group: u32) -> Result<CopiesRow, CallError> {
-    let mut tries = 1;
+pub(super) async fn compare_replicas(client: &AdminClient, group: u32) -> Result<CopiesRow, CallError> {
+    let mut attempts = 1;
     loop {
         match client.call_any(&CompareGroup { group }).await {
-            Err(CallError::AllNodesFailed(_)) if tries < COMPARE_TRIES => tokio::time::sleep(COMPARE_AGAIN_AFTER).await,
+            Err(CallError::AllNodesFailed(_)) if attempts < COMPARE_ATTEMPTS_MAX => {
+                tokio::time::sleep(COMPARE_RETRY_DELAY).await
+            }
             outcome => return outcome,
         }
-        tries += 1;
+        attempts += 1;
     }
 }
 
 /// The mail groups that have a replica on a reachable node.
 pub(super) async fn mail_groups(client: &AdminClient) -> anyhow::Result<BTreeSet<u32>> {
-    let answers = client.call_all(&GetNode {}, STATUS_WITHIN).await;
+    let answers = client.call_all(&GetNode {}, STATUS_TIMEOUT).await;
     let reports = answers.into_iter().filter_map(|(_, answer)| answer.ok());
     let groups: BTreeSet<u32> = reports
         .flat_map(|report| report.replicas)
@@ -201,16 +206,19 @@ pub(super) async fn mail_groups(client: &AdminClient) -> anyhow::Result<BTreeSet
     Ok(groups)
 }
 
-fn show(checked: &CheckReport) -> std::io::Result<()> {
+fn show(report: &CheckReport) -> std::io::Result<()> {
     let verdict = |findings: &[String]| match findings.len() {
         0 => Tone::Good.cell("ok"),
-        wrong => Tone::Bad.cell(format!("{wrong} wrong")),
+        finding_count => Tone::Bad.cell(format!("{finding_count} wrong")),
     };
-    let account = |of: &CheckedAccount| -> Vec<Cell> {
-        let (mailboxes, messages) = (of.row.mailboxes.to_string(), of.row.messages.to_string());
+    let account = |checked_item: &CheckedAccount| -> Vec<Cell> {
+        let (mailboxes, messages) = (
+            checked_item.row.mailboxes.to_string(),
+            checked_item.row.messages.to_string(),
+        );
         vec![
-            of.address.as_str().into(),
-            verdict(&of.row.findings),
+            checked_item.address.as_str().into(),
+            verdict(&checked_item.row.findings),
             mailboxes.into(),
             messages.into(),
         ]
@@ -218,22 +226,22 @@ fn show(checked: &CheckReport) -> std::io::Result<()> {
     output::rows(&Rows {
         kind: None,
         header: &["ACCOUNT", "VERDICT", "MAILBOXES", "MESSAGES"],
-        rows: &checked.accounts.iter().map(account).collect::<Vec<_>>(),
+        rows: &report.accounts.iter().map(account).collect::<Vec<_>>(),
         empty_text: "there is no account yet",
     })?;
-    let group = |of: &CheckedGroup| -> Vec<Cell> {
-        let (bodies, references) = (of.bodies.to_string(), of.references.to_string());
-        let copies = format!("{} of {}", of.copies, of.copies_of);
-        let name = format!("group {}", of.group);
+    let group = |checked_item: &CheckedGroup| -> Vec<Cell> {
+        let (bodies, references) = (checked_item.bodies.to_string(), checked_item.references.to_string());
+        let copies = format!("{} of {}", checked_item.copies, checked_item.copies_of);
+        let name = format!("group {}", checked_item.group);
         vec![
             name.into(),
-            verdict(&of.findings),
+            verdict(&checked_item.findings),
             bodies.into(),
             references.into(),
             copies.into(),
         ]
     };
-    let groups: Vec<_> = checked.groups.iter().map(group).collect();
+    let groups: Vec<_> = report.groups.iter().map(group).collect();
     if !groups.is_empty() {
         output::gap()?;
         output::rows(&Rows {
@@ -243,7 +251,7 @@ fn show(checked: &CheckReport) -> std::io::Result<()> {
             empty_text: "",
         })?;
     }
-    for finding in checked.findings() {
+    for finding in report.findings() {
         output::line(&Tone::Bad.cell(finding).painted())?;
     }
     Ok(())

@@ -47,7 +47,8 @@ fn script(shell: Shell) -> String {
     let mut script = Vec::new();
     generate(shell, &mut Cli::command(), "holdfast", &mut script);
     let script = String::from_utf8_lossy(&script).into_owned();
-    let wrapped = |ours: &str| script.replacen("_holdfast() {", &format!("{ours}\n_holdfast_syntax() {{"), 1);
+    let wrapped =
+        |names_script: &str| script.replacen("_holdfast() {", &format!("{names_script}\n_holdfast_syntax() {{"), 1);
     match shell {
         Shell::Bash => wrapped(include_str!("completion/names.bash")),
         Shell::Zsh => wrapped(include_str!("completion/names.zsh")),

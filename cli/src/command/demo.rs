@@ -10,7 +10,7 @@ use std::process::ExitCode;
 use std::time::SystemTime;
 
 use anyhow::{Context, bail};
-use backup_archive::place::Address;
+use backup_archive::destination::Address;
 use clap::builder::RangedU64ValueParser;
 use cluster_config::demo::Relay;
 use cluster_config::{BootstrapPlan, ClusterConfig, NodeConfig};
@@ -94,12 +94,12 @@ pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
     let config = demo_dir.cluster(&demo.shape(), demo.relay.as_ref(), demo.screen)?;
     output::line(&format!("demo in {}", demo_dir.dir().display()))?;
     // Repeating the same command resumes a restored demo.
-    let is_ordinary =
+    let is_not_restored =
         |node: &NodeConfig| BootstrapPlan::load(&node.state_dir).is_ok_and(|plan| plan.restored.is_none());
-    if demo.restore_from.is_some() && config.nodes.iter().any(is_ordinary) {
+    if demo.restore_from.is_some() && config.nodes.iter().any(is_not_restored) {
         bail!("this demo already exists: restore into another directory, with --dir DIR");
     }
-    if let Some(recovery_key) = demo_dir.bootstrap(&config, |places| demo.prepare(global, &config, places))? {
+    if let Some(recovery_key) = demo_dir.bootstrap(&config, |locations| demo.prepare(global, &config, locations))? {
         output::line(&format!(
             "recovery key of this cluster, shown this once: {recovery_key}"
         ))?;
@@ -166,20 +166,20 @@ impl Demo {
         &self,
         global: &Global,
         config: &ClusterConfig,
-        places: NodeLocations<'_>,
+        locations: NodeLocations<'_>,
     ) -> anyhow::Result<(PlannedCluster, bool)> {
-        let Some(place) = &self.restore_from else {
-            let founding = bootstrap::prepare(config, places, None, SystemTime::now());
-            return Ok((founding.context("the cluster was not created")?, true));
+        let Some(location) = &self.restore_from else {
+            let planned_cluster = bootstrap::prepare(config, locations, None, SystemTime::now());
+            return Ok((planned_cluster.context("the cluster was not created")?, true));
         };
-        let wanted = RestoreSource {
-            place,
+        let source = RestoreSource {
+            place: location,
             access: &self.access,
             key: &self.key,
             at: self.at,
             accepts_gap: self.accept_gap,
         };
-        let prepared = wanted.prepare(global, config, places)?;
+        let prepared = source.prepare(global, config, locations)?;
         Ok((prepared.founding, prepared.is_key_new))
     }
 

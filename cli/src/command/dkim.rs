@@ -50,23 +50,23 @@ pub(super) fn run(global: &Global, dkim: &Dkim) -> anyhow::Result<ExitCode> {
         return show(global, &report, client.config().signatures());
     };
     global.block_on(client.call_any(&RotateDkim { revoke }))??;
-    let is_needed = |is_newest| {
+    let is_signing = |is_newest| {
         report
             .keys
             .iter()
             .any(|key| key.is_newest == is_newest && key.domains > 0)
     };
     let has_former = report.keys.iter().any(|key| !key.is_newest);
-    let done = match revoke {
+    let summary = match revoke {
         true => "the keys are revoked, and the cluster generates new ones",
-        false if has_former && is_needed(true) => "the cluster generates new keys once the former ones are removed",
+        false if has_former && is_signing(true) => "the cluster generates new keys once the former ones are removed",
         false => "the cluster generates new keys",
     };
-    let next = match client.config().service.zone {
+    let next_step = match client.config().service.zone {
         Some(_) => "holdfast dkim show says when they sign",
         None => "bring your DNS in line with holdfast dns show, and run holdfast dns check",
     };
-    global.report_done(&format!("{done}: {next}"), &RotateDkim { revoke })?;
+    global.report_done(&format!("{summary}: {next_step}"), &RotateDkim { revoke })?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -124,6 +124,6 @@ fn domain_cells(row: &DkimDomainRow) -> Vec<Cell> {
         true => Tone::Bad.cell("none"),
         false => Tone::Good.cell(row.selectors.join(",")),
     };
-    let lack = Tone::Warning.cell(row.lack.clone().unwrap_or_default());
-    vec![row.domain.as_str().into(), selectors, lack]
+    let problem = Tone::Warning.cell(row.lack.clone().unwrap_or_default());
+    vec![row.domain.as_str().into(), selectors, problem]
 }

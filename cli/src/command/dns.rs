@@ -14,7 +14,7 @@ use super::{Global, domain, note};
 use crate::admin_client::AdminClient;
 use crate::dns::check::{self, Finding, Verdict};
 use crate::dns::resolver::Network;
-use crate::dns::{NO_KEYS, Sending, Site, records};
+use crate::dns::{NO_KEYS, OutboundSetup, Site, records};
 use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Rows, Tone};
 
@@ -42,7 +42,7 @@ pub(super) enum Dns {
         #[command(flatten)]
         scope: Scope,
         /// The recursive resolver to query, with or without a port [default: those of /etc/resolv.conf]
-        #[arg(long, value_name = "ADDRESS", value_parser = resolver)]
+        #[arg(long, value_name = "ADDRESS", value_parser = parse_resolver)]
         resolver: Option<SocketAddr>,
     },
 }
@@ -57,7 +57,7 @@ pub(super) struct Scope {
     relays: Vec<Domain>,
 }
 
-fn resolver(text: &str) -> Result<SocketAddr, &'static str> {
+fn parse_resolver(text: &str) -> Result<SocketAddr, &'static str> {
     let without_port = text
         .parse::<IpAddr>()
         .map(|address| (address, Listener::Dns.standard_port()).into());
@@ -84,20 +84,20 @@ struct RecordRow {
 pub(super) fn run(global: &Global, dns: &Dns) -> anyhow::Result<ExitCode> {
     let (Dns::Show(scope) | Dns::Check { scope, .. }) = dns;
     let client = AdminClient::new(global.cluster()?)?;
-    let (site, holder) = global.block_on(site(&client, scope))??;
+    let (site, holder) = global.block_on(fetch_site(&client, scope))??;
     match dns {
         Dns::Show(_) => show(global, &site, holder).map(|()| ExitCode::SUCCESS),
         Dns::Check { resolver, .. } => {
             let findings = async { anyhow::Ok(check::findings(&site, &Network::new(*resolver)?).await) };
-            report(global, &global.block_on(findings)??)
+            report_findings(global, &global.block_on(findings)??)
         }
     }
 }
 
 /// Fetches the description of the site, and the node that holds the floating addresses.
-async fn site(client: &AdminClient, scope: &Scope) -> anyhow::Result<(Site, Option<String>)> {
-    let public = client.call_any(&GetPublicAddresses {}).await?;
-    let rows = domain::all(client).await?;
+async fn fetch_site(client: &AdminClient, scope: &Scope) -> anyhow::Result<(Site, Option<String>)> {
+    let public_addresses = client.call_any(&GetPublicAddresses {}).await?;
+    let rows = domain::fetch_all(client).await?;
     let mut domains: Vec<Domain> = rows
         .iter()
         .map(|row| Domain::new(&row.domain))
@@ -110,20 +110,22 @@ async fn site(client: &AdminClient, scope: &Scope) -> anyhow::Result<(Site, Opti
     }
     domains.retain(|name| scope.domains.is_empty() || scope.domains.contains(name));
     let sending = match client.config().outbound_routes() {
-        Some(exits) => {
+        Some(routes) => {
             let dkim = client.call_any(&GetDkim {}).await?;
-            Some(Sending { exits, dkim })
+            Some(OutboundSetup { routes, dkim })
         }
         None => None,
     };
     let site = Site {
         service: client.config().service.clone(),
-        nodes: public.nodes,
+        nodes: public_addresses.nodes,
         domains,
         relays: scope.relays.clone(),
-        sending,
+        outbound: sending,
     };
-    let holder = public.holder.filter(|_| !site.service.floating_addresses.is_empty());
+    let holder = public_addresses
+        .holder
+        .filter(|_| !site.service.floating_addresses.is_empty());
     Ok((site, holder))
 }
 
@@ -135,7 +137,7 @@ fn show(global: &Global, site: &Site, floating_holder: Option<String>) -> anyhow
         ));
     }
     if site
-        .sending
+        .outbound
         .as_ref()
         .is_some_and(|sending| sending.dkim.keys.is_empty())
     {
@@ -163,7 +165,7 @@ fn show(global: &Global, site: &Site, floating_holder: Option<String>) -> anyhow
     Ok(output::line(&output::escaped(&paragraphs.join("\n\n")))?)
 }
 
-fn report(global: &Global, findings: &[Finding]) -> anyhow::Result<ExitCode> {
+fn report_findings(global: &Global, findings: &[Finding]) -> anyhow::Result<ExitCode> {
     let is_healthy = findings.iter().all(|finding| finding.verdict <= Verdict::Note);
     let status = if is_healthy {
         ExitCode::SUCCESS

@@ -50,7 +50,7 @@ pub(super) fn run(global: &Global, domain: &Domain) -> anyhow::Result<()> {
                 alias_of: alias_of.clone(),
             };
             let answer = global.block_on(client.call_any(&call))?;
-            answer.map_err(|error| error.with_advice(ADVICE))?;
+            answer.map_err(|error| error.with_advice(LIST_DOMAINS_HINT))?;
             global.report_done(
                 &format!("{domain} is added"),
                 &Changed {
@@ -66,7 +66,7 @@ pub(super) fn run(global: &Global, domain: &Domain) -> anyhow::Result<()> {
                 enabled: is == "on",
             };
             let answer = global.block_on(client.call_any(&call))?;
-            answer.map_err(|error| error.with_advice(ADVICE))?;
+            answer.map_err(|error| error.with_advice(LIST_DOMAINS_HINT))?;
             let (text, done) = match call.enabled {
                 true => ("is delivered to the name before the +", "details on"),
                 false => ("is delivered only if exactly that address exists", "details off"),
@@ -79,7 +79,7 @@ pub(super) fn run(global: &Global, domain: &Domain) -> anyhow::Result<()> {
         Domain::Remove { domain } => {
             let call = RemoveDomain { domain: domain.clone() };
             let answer = global.block_on(client.call_any(&call))?;
-            answer.map_err(|error| error.with_advice(REMOVE_ADVICE))?;
+            answer.map_err(|error| error.with_advice(REMOVE_DOMAIN_HINT))?;
             global.report_done(
                 &format!("{domain} is removed"),
                 &Changed {
@@ -92,9 +92,9 @@ pub(super) fn run(global: &Global, domain: &Domain) -> anyhow::Result<()> {
 }
 
 /// The hint for a domain that is missing or already exists.
-const ADVICE: &str = "holdfast domain list shows all domains";
+const LIST_DOMAINS_HINT: &str = "holdfast domain list shows all domains";
 /// The hint for a domain that cannot be removed.
-const REMOVE_ADVICE: &str =
+const REMOVE_DOMAIN_HINT: &str =
     "holdfast domain list shows all domains, holdfast account list and alias list their addresses";
 
 /// Checks that senders can write to a new address, and that its domain belongs to the cluster.
@@ -104,38 +104,43 @@ pub(super) async fn check_new_address(client: &AdminClient, address: &str) -> an
     }
     let address = cluster_config::new_address(address)?;
     let domain = address.domain().as_str();
-    let mut known = all(client).await?.into_iter();
+    let mut domains = fetch_all(client).await?.into_iter();
     ensure!(
-        known.any(|row| row.domain.eq_ignore_ascii_case(domain)),
-        "the domain {domain} is not one of this cluster: holdfast domain add {domain} adds it, {ADVICE}"
+        domains.any(|row| row.domain.eq_ignore_ascii_case(domain)),
+        "the domain {domain} is not one of this cluster: holdfast domain add {domain} adds it, {LIST_DOMAINS_HINT}"
     );
     Ok(())
 }
 
 /// Fetches all pages of domains.
-pub(crate) async fn all(client: &AdminClient) -> anyhow::Result<Vec<DomainRow>> {
-    let mut all: Vec<DomainRow> = Vec::new();
+pub(crate) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<DomainRow>> {
+    let mut domains: Vec<DomainRow> = Vec::new();
     let mut after = None;
     loop {
         let page = client.call_any(&ListDomains { after }).await?;
-        all.extend(page.rows);
-        match all.last() {
+        domains.extend(page.rows);
+        match domains.last() {
             Some(last) if page.more => after = Some(last.domain.clone()),
-            _ => return Ok(all),
+            _ => return Ok(domains),
         }
     }
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let all = global.block_on(all(client))??;
+    let all = global.block_on(fetch_all(client))??;
     if global.json {
         return output::json(&all);
     }
     let row = |row: &DomainRow| {
-        let more = |text: &Option<String>| text.clone().unwrap_or_default().into();
+        let optional_cell = |text: &Option<String>| text.clone().unwrap_or_default().into();
         let detail = row.detail.map_or("", |is_on| if is_on { "on" } else { "off" });
         let domain = row.domain.clone().into();
-        vec![domain, more(&row.alias_of), more(&row.catch_all), detail.into()]
+        vec![
+            domain,
+            optional_cell(&row.alias_of),
+            optional_cell(&row.catch_all),
+            detail.into(),
+        ]
     };
     output::rows(&Rows {
         kind: None,

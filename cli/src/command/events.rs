@@ -8,7 +8,7 @@ use cluster_config::admin::{EventRow, ListEvents, ListPendingEvents};
 
 use super::{Global, note, run_until_interrupted};
 use crate::admin_client::AdminClient;
-use crate::limits::{EVENTS_EVERY, EVENTS_PER_CALL, EVENTS_REMEMBERED, EVENTS_SHOWN, STATUS_WITHIN};
+use crate::limits::{EVENT_POLL_INTERVAL, EVENT_ROWS_DEFAULT, EVENTS_PER_CALL, SEEN_EVENTS_MAX, STATUS_TIMEOUT};
 use crate::output::{self, Cell, Rows};
 
 /// Show what happened to nodes, shelves and groups, and what the cluster decided and why
@@ -34,44 +34,49 @@ pub(super) struct Events {
 
 impl Events {
     fn matches(&self, event: &EventRow) -> bool {
-        let Some(wanted) = &self.shelf else { return true };
-        event.about == "shelf" && shelf_matches(&event.subject, wanted)
+        let Some(shelf_filter) = &self.shelf else { return true };
+        event.about == "shelf" && shelf_matches(&event.subject, shelf_filter)
     }
 
     /// Builds the first request. Without `--after` or `--shelf`, the request asks only for the newest events.
     fn first_request(&self) -> ListEvents {
         let after = self.after.or(self.shelf.as_ref().map(|_| 0));
-        let limit = if after.is_some() { EVENTS_PER_CALL } else { EVENTS_SHOWN };
+        let limit = if after.is_some() {
+            EVENTS_PER_CALL
+        } else {
+            EVENT_ROWS_DEFAULT
+        };
         ListEvents { after, limit }
     }
 }
 
 /// Whether `shelf_filter`, with or without a node, names the shelf `NODE/SHELF`.
-fn shelf_matches(shelf: &str, wanted: &str) -> bool {
-    shelf == wanted || shelf.rsplit_once('/').is_some_and(|(_, name)| name == wanted)
+fn shelf_matches(shelf: &str, shelf_filter: &str) -> bool {
+    shelf == shelf_filter || shelf.rsplit_once('/').is_some_and(|(_, name)| name == shelf_filter)
 }
 
 pub(super) fn run(global: &Global, arguments: &Events) -> anyhow::Result<()> {
     let client = AdminClient::new(global.cluster()?)?;
-    let mut shown = SeenEvents::default();
-    let (events, last) = global.block_on(fetch_new_events(&client, arguments.first_request(), &mut shown))??;
-    let wanted: Vec<EventRow> = events.into_iter().filter(|event| arguments.matches(event)).collect();
+    let mut seen_events = SeenEvents::default();
+    let (events, last_number) =
+        global.block_on(fetch_new_events(&client, arguments.first_request(), &mut seen_events))??;
+    let matching: Vec<EventRow> = events.into_iter().filter(|event| arguments.matches(event)).collect();
     // A shelf that was removed from the cluster file still has its events.
-    if let Some(name) = arguments.shelf.as_ref().filter(|_| wanted.is_empty()) {
+    if let Some(name) = arguments.shelf.as_ref().filter(|_| matching.is_empty()) {
         let is_known = client.config().shelf_names().any(|shelf| shelf_matches(&shelf, name));
         ensure!(is_known, "there is no shelf {name}: holdfast shelf list shows all");
     }
     if arguments.follow {
-        show_each(global, &wanted)?;
-        return run_until_interrupted(follow(global, &client, arguments, last, shown))?;
+        show_each(global, &matching)?;
+        return run_until_interrupted(follow(global, &client, arguments, last_number, seen_events))?;
     }
     if global.json {
-        return output::json(&wanted);
+        return output::json(&matching);
     }
     output::rows(&Rows {
         kind: None,
         header: &["NUMBER", "TIME (UTC)", "NODE", "KIND", "WHAT HAPPENED"],
-        rows: &wanted.iter().map(row).collect::<Vec<_>>(),
+        rows: &matching.iter().map(row).collect::<Vec<_>>(),
         empty_text: "nothing has happened",
     })?;
     Ok(())
@@ -85,50 +90,50 @@ impl SeenEvents {
     /// Returns the journal events and pending node events that have not been shown yet.
     fn filter_new(&mut self, journaled: Vec<EventRow>, mut pending: Vec<EventRow>) -> Vec<EventRow> {
         pending.sort_by_key(|event| event.time_ms);
-        let mut all = journaled;
-        all.append(&mut pending);
-        all.retain(|event| {
-            let is_new = !self.0.iter().any(|shown| is_same(shown, event));
+        let mut events = journaled;
+        events.append(&mut pending);
+        events.retain(|event| {
+            let is_new = !self.0.iter().any(|seen_event| is_same_event(seen_event, event));
             if is_new {
-                self.0.truncate(EVENTS_REMEMBERED - 1);
+                self.0.truncate(SEEN_EVENTS_MAX - 1);
                 self.0.push_front(event.clone());
             }
             is_new
         });
-        all
+        events
     }
 }
 
 /// Compares two events, ignoring their numbers.
-fn is_same(one: &EventRow, other: &EventRow) -> bool {
-    one.time_ms == other.time_ms && one.kind == other.kind && one.node == other.node && one.text == other.text
+fn is_same_event(left: &EventRow, right: &EventRow) -> bool {
+    left.time_ms == right.time_ms && left.kind == right.kind && left.node == right.node && left.text == right.text
 }
 
 /// Returns the events to show next, and the number to resume after.
 async fn fetch_new_events(
     client: &AdminClient,
     call: ListEvents,
-    shown: &mut SeenEvents,
+    seen_events: &mut SeenEvents,
 ) -> anyhow::Result<(Vec<EventRow>, u64)> {
-    let (journaled, last) = list(client, call).await?;
+    let (journaled, last_number) = fetch_journal(client, call).await?;
     // An unreachable node reports its events later.
-    let pending = client.call_all(&ListPendingEvents {}, STATUS_WITHIN).await.into_iter();
+    let pending = client.call_all(&ListPendingEvents {}, STATUS_TIMEOUT).await.into_iter();
     let pending = pending.filter_map(|(_, answer)| answer.ok()).flatten();
-    Ok((shown.filter_new(journaled, pending.collect()), last))
+    Ok((seen_events.filter_new(journaled, pending.collect()), last_number))
 }
 
 /// Returns all journal events from the position in `call` on, and the number to resume after.
-async fn list(client: &AdminClient, mut call: ListEvents) -> anyhow::Result<(Vec<EventRow>, u64)> {
+async fn fetch_journal(client: &AdminClient, mut call: ListEvents) -> anyhow::Result<(Vec<EventRow>, u64)> {
     let mut events: Vec<EventRow> = Vec::new();
     loop {
         let page = client.call_any(&call).await?;
         events.extend(page.rows);
-        let last = events.last().and_then(|event| event.number).or(call.after).unwrap_or(0);
+        let last_number = events.last().and_then(|event| event.number).or(call.after).unwrap_or(0);
         if !page.more {
-            return Ok((events, last));
+            return Ok((events, last_number));
         }
         call = ListEvents {
-            after: Some(last),
+            after: Some(last_number),
             limit: EVENTS_PER_CALL,
         };
     }
@@ -138,21 +143,21 @@ async fn follow(
     global: &Global,
     client: &AdminClient,
     arguments: &Events,
-    mut last: u64,
-    mut shown: SeenEvents,
+    mut last_number: u64,
+    mut seen_events: SeenEvents,
 ) -> anyhow::Result<()> {
     let mut is_error_reported = false;
     loop {
-        tokio::time::sleep(EVENTS_EVERY).await;
+        tokio::time::sleep(EVENT_POLL_INTERVAL).await;
         let call = ListEvents {
-            after: Some(last),
+            after: Some(last_number),
             limit: EVENTS_PER_CALL,
         };
-        match fetch_new_events(client, call, &mut shown).await {
-            Ok((events, at)) => {
-                (last, is_error_reported) = (at, false);
-                let wanted: Vec<EventRow> = events.into_iter().filter(|event| arguments.matches(event)).collect();
-                show_each(global, &wanted)?;
+        match fetch_new_events(client, call, &mut seen_events).await {
+            Ok((events, newest_number)) => {
+                (last_number, is_error_reported) = (newest_number, false);
+                let matching: Vec<EventRow> = events.into_iter().filter(|event| arguments.matches(event)).collect();
+                show_each(global, &matching)?;
             }
             // Keep following: node outages are among the things that the user is watching for.
             Err(error) if !is_error_reported => {
@@ -198,26 +203,27 @@ mod tests {
 
     #[test]
     fn pending_event_is_not_repeated_when_it_reaches_the_journal() {
-        let at = |time_ms, number| EventRow {
+        let event_at = |time_ms, number| EventRow {
             number,
             time_ms,
             ..event("node", "n1")
         };
-        let mut shown = SeenEvents::default();
-        let mut news = |told: &[u64], untold: &[u64]| {
-            let told = told.iter().map(|ms| at(*ms, Some(*ms))).collect();
-            let untold = untold.iter().map(|ms| at(*ms, None)).collect();
-            let news = shown.filter_new(told, untold).into_iter();
-            news.map(|event| (event.time_ms, event.number.is_some()))
+        let mut seen_events = SeenEvents::default();
+        let mut new_events = |journaled: &[u64], pending: &[u64]| {
+            let journaled = journaled.iter().map(|ms| event_at(*ms, Some(*ms))).collect();
+            let pending = pending.iter().map(|ms| event_at(*ms, None)).collect();
+            let new_events = seen_events.filter_new(journaled, pending).into_iter();
+            new_events
+                .map(|event| (event.time_ms, event.number.is_some()))
                 .collect::<Vec<_>>()
         };
         assert_eq!(
-            news(&[1, 2], &[5, 4, 2]),
+            new_events(&[1, 2], &[5, 4, 2]),
             [(1, true), (2, true), (4, false), (5, false)]
         );
-        assert_eq!(news(&[], &[4, 5, 6]), [(6, false)]);
-        assert_eq!(news(&[3, 4, 5], &[5, 6]), [(3, true)]);
-        assert_eq!(news(&[6, 7], &[]), [(7, true)]);
+        assert_eq!(new_events(&[], &[4, 5, 6]), [(6, false)]);
+        assert_eq!(new_events(&[3, 4, 5], &[5, 6]), [(3, true)]);
+        assert_eq!(new_events(&[6, 7], &[]), [(7, true)]);
     }
 
     fn event(about: &str, subject: &str) -> EventRow {
@@ -235,12 +241,12 @@ mod tests {
 
     #[test]
     fn shelf_filter_matches_with_or_without_the_node_name() {
-        let wants = |shelf: &str, event: EventRow| {
+        let matches_filter = |shelf: &str, event: EventRow| {
             let (after, follow, shelf) = (None, false, Some(shelf.to_owned()));
             Events { after, follow, shelf }.matches(&event)
         };
-        assert!(wants("a", event("shelf", "n1/a")) && wants("n1/a", event("shelf", "n1/a")));
-        assert!(!wants("n2/a", event("shelf", "n1/a")) && !wants("a", event("node", "a")));
-        assert!(!wants("n1", event("shelf", "n1/a")));
+        assert!(matches_filter("a", event("shelf", "n1/a")) && matches_filter("n1/a", event("shelf", "n1/a")));
+        assert!(!matches_filter("n2/a", event("shelf", "n1/a")) && !matches_filter("a", event("node", "a")));
+        assert!(!matches_filter("n1", event("shelf", "n1/a")));
     }
 }

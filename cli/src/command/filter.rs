@@ -10,7 +10,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use clap::Subcommand;
 use cluster_config::admin::{FindingRow, ScreeningTestReport, TestScreening, VerdictRow};
-use cluster_config::limits::TRIED_BYTES_MAX;
+use cluster_config::limits::FILTER_TEST_BYTES_MAX;
 
 use super::Global;
 use crate::admin_client::AdminClient;
@@ -53,7 +53,7 @@ pub(super) fn run(global: &Global, filter: &Filter) -> anyhow::Result<()> {
         from,
         to,
     } = filter;
-    let message = read(file).with_context(|| format!("read the message in {}", file.display()))?;
+    let message = read_message(file).with_context(|| format!("read the message in {}", file.display()))?;
     let call = TestScreening {
         message: STANDARD.encode(message),
         client: *client,
@@ -61,57 +61,57 @@ pub(super) fn run(global: &Global, filter: &Filter) -> anyhow::Result<()> {
         sender: from.clone(),
         recipients: to.clone(),
     };
-    let trial = global.block_on(AdminClient::new(global.cluster()?)?.call_any(&call))??;
+    let report = global.block_on(AdminClient::new(global.cluster()?)?.call_any(&call))??;
     match global.json {
-        true => output::json(&trial),
-        false => show(&trial),
+        true => output::json(&report),
+        false => show(&report),
     }
 }
 
-fn read(file: &Path) -> anyhow::Result<Vec<u8>> {
+fn read_message(file: &Path) -> anyhow::Result<Vec<u8>> {
     let input: Box<dyn Read> = match file == Path::new("-") {
         true => Box::new(std::io::stdin()),
         false => Box::new(File::open(file)?),
     };
     let mut bytes = Vec::new();
-    input.take(TRIED_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
+    input.take(FILTER_TEST_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
     let message = to_wire_format(&bytes);
     ensure!(!message.is_empty(), "the message is empty");
-    let mebibytes = TRIED_BYTES_MAX >> 20;
+    let mebibytes = FILTER_TEST_BYTES_MAX >> 20;
     ensure!(
-        bytes.len().max(message.len()) <= TRIED_BYTES_MAX,
+        bytes.len().max(message.len()) <= FILTER_TEST_BYTES_MAX,
         "the message is larger than {mebibytes} MiB"
     );
     Ok(message)
 }
 
 /// Converts line ends to CRLF, and drops the `From ` line of an mbox.
-fn to_wire_format(saved: &[u8]) -> Vec<u8> {
-    let lines = saved.split_inclusive(|byte| *byte == b'\n');
-    let mut sent = Vec::with_capacity(saved.len());
-    for line in lines.skip(usize::from(saved.starts_with(b"From "))) {
+fn to_wire_format(file_bytes: &[u8]) -> Vec<u8> {
+    let lines = file_bytes.split_inclusive(|byte| *byte == b'\n');
+    let mut wire_bytes = Vec::with_capacity(file_bytes.len());
+    for line in lines.skip(usize::from(file_bytes.starts_with(b"From "))) {
         let line = line.strip_suffix(b"\n").unwrap_or(line);
-        sent.extend_from_slice(line.strip_suffix(b"\r").unwrap_or(line));
-        sent.extend_from_slice(b"\r\n");
+        wire_bytes.extend_from_slice(line.strip_suffix(b"\r").unwrap_or(line));
+        wire_bytes.extend_from_slice(b"\r\n");
     }
-    sent
+    wire_bytes
 }
 
-fn show(trial: &ScreeningTestReport) -> anyhow::Result<()> {
+fn show(report: &ScreeningTestReport) -> anyhow::Result<()> {
     output::rows(&Rows {
         kind: Some("step"),
         header: &["STEP", "ACTION", "FOR", "REASON"],
-        rows: &Vec::from_iter(trial.findings.iter().map(finding_cells)),
+        rows: &Vec::from_iter(report.findings.iter().map(finding_cells)),
         empty_text: "no step has a finding",
     })?;
     output::gap()?;
     output::rows(&Rows {
         kind: Some("recipient"),
         header: &["RECIPIENT", "VERDICT"],
-        rows: &Vec::from_iter(trial.verdicts.iter().map(verdict_cells)),
+        rows: &Vec::from_iter(report.verdicts.iter().map(verdict_cells)),
         empty_text: "",
     })?;
-    let fields = String::from_iter(trial.findings.iter().map(|finding| finding.fields.as_str()));
+    let fields = String::from_iter(report.findings.iter().map(|finding| finding.fields.as_str()));
     if output::is_terminal() && !fields.is_empty() {
         output::gap()?;
         output::line(fields.replace('\r', "").trim_end())?;
@@ -141,11 +141,11 @@ fn verdict_cells(row: &VerdictRow) -> Vec<Cell> {
     vec![recipient.into(), verdict_cell(&row.verdict)]
 }
 
-fn verdict_cell(word: &str) -> Cell {
-    match word {
-        "allow" | "pass" | "inbox" => Tone::Good.cell(word),
-        "refuse" | "refused" => Tone::Bad.cell(word),
-        _ => Tone::Warning.cell(word),
+fn verdict_cell(verdict: &str) -> Cell {
+    match verdict {
+        "allow" | "pass" | "inbox" => Tone::Good.cell(verdict),
+        "refuse" | "refused" => Tone::Bad.cell(verdict),
+        _ => Tone::Warning.cell(verdict),
     }
 }
 

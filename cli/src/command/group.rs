@@ -12,7 +12,7 @@ use futures::future::join_all;
 use super::{Global, note, status};
 use crate::admin_client::{AdminClient, CallError};
 use crate::exit::NEEDS_ATTENTION;
-use crate::limits::GROUPS_AT_ONCE;
+use crate::limits::GROUP_RECOVERY_CONCURRENCY;
 use crate::output::{self, Rows};
 
 /// Add groups, change their number of replicas, or recover them
@@ -77,11 +77,11 @@ pub(super) fn run(global: &Global, group: &Group) -> anyhow::Result<ExitCode> {
 /// Returns a report on the surviving replica of each group without a majority, and whether every such group has a surviving
 /// replica. The system group is recovered first, because it tracks the other groups.
 async fn recover(client: &AdminClient, accept_data_loss: bool) -> anyhow::Result<(Vec<GroupRecoveryReport>, bool)> {
-    let groups = status::gather(client).await.groups.into_iter();
+    let groups = status::fetch_status(client).await.groups.into_iter();
     let groups = groups.filter(|group| group.leader.is_none());
     let (system, mail): (Vec<u32>, Vec<u32>) = groups.map(|group| group.group).partition(|group| *group == 0);
     let (mut survivors, mut all_have_survivor) = (Vec::new(), true);
-    for batch in [&system[..]].into_iter().chain(mail.chunks(GROUPS_AT_ONCE)) {
+    for batch in [&system[..]].into_iter().chain(mail.chunks(GROUP_RECOVERY_CONCURRENCY)) {
         let calls = batch.iter().map(|group| async {
             let call = RecoverGroup {
                 group: *group,
@@ -106,25 +106,27 @@ async fn recover(client: &AdminClient, accept_data_loss: bool) -> anyhow::Result
     Ok((survivors, all_have_survivor))
 }
 
-fn show(left: &[GroupRecoveryReport]) -> std::io::Result<()> {
-    let row = |left: &GroupRecoveryReport| {
-        let (group, written) = (left.group.to_string(), output::time(left.written_ms));
+fn show(survivors: &[GroupRecoveryReport]) -> std::io::Result<()> {
+    let row = |survivors: &GroupRecoveryReport| {
+        let (group, last_write) = (survivors.group.to_string(), output::time(survivors.written_ms));
         vec![
             group.into(),
-            left.from.as_str().into(),
-            written.into(),
-            left.given_up.join(" ").into(),
+            survivors.from.as_str().into(),
+            last_write.into(),
+            survivors.given_up.join(" ").into(),
         ]
     };
     output::rows(&Rows {
         kind: None,
         header: &["GROUP", "GOES ON FROM", "LAST WRITE (UTC)", "GIVEN UP FOR EVER"],
-        rows: &left.iter().map(row).collect::<Vec<_>>(),
+        rows: &survivors.iter().map(row).collect::<Vec<_>>(),
         empty_text: "every group has a majority of its replicas",
     })?;
-    let lacking = left.iter().filter_map(|left| Some((&left.from, left.lacks.as_ref()?)));
-    for (shelf, lacks) in lacking.collect::<BTreeSet<_>>() {
-        note(&format!("shelf {shelf}: {lacks}"));
+    let missing_by_shelf = survivors
+        .iter()
+        .filter_map(|survivors| Some((&survivors.from, survivors.lacks.as_ref()?)));
+    for (shelf, missing_data) in missing_by_shelf.collect::<BTreeSet<_>>() {
+        note(&format!("shelf {shelf}: {missing_data}"));
     }
     Ok(())
 }

@@ -62,19 +62,19 @@ pub(super) fn run(global: &Global, init: &Init) -> anyhow::Result<()> {
     let config = global.cluster()?;
     config.check_certificate(now)?;
     let bundles = bundles_dir(&config, init.bundles.as_deref())?;
-    let places = NodeLocations {
+    let locations = NodeLocations {
         local_nodes: &init.node,
         bundles: &bundles,
     };
     size::warn_if_no_unit(Some(init.default_quota));
-    let bootstrap =
-        bootstrap::prepare(&config, places, init.default_quota.limit(), now).context("the cluster was not created")?;
+    let bootstrap = bootstrap::prepare(&config, locations, init.default_quota.limit(), now)
+        .context("the cluster was not created")?;
     complete(global, &config, (bootstrap, None), true)
 }
 
 /// The directory for the files of nodes on other machines.
-pub(super) fn bundles_dir(config: &ClusterConfig, given: Option<&Path>) -> std::io::Result<PathBuf> {
-    given.map_or_else(|| Ok(config.file.with_file_name("bundles")), std::path::absolute)
+pub(super) fn bundles_dir(config: &ClusterConfig, explicit_dir: Option<&Path>) -> std::io::Result<PathBuf> {
+    explicit_dir.map_or_else(|| Ok(config.file.with_file_name("bundles")), std::path::absolute)
 }
 
 /// Shows the recovery key if `is_key_new`, writes the files, and prints the next steps.
@@ -82,22 +82,22 @@ pub(super) fn complete(
     global: &Global,
     config: &ClusterConfig,
     (bootstrap, restored): (PlannedCluster, Option<Summary>),
-    is_new: bool,
+    is_key_new: bool,
 ) -> anyhow::Result<()> {
-    let summary = BootstrapSummary::of(config, &bootstrap, restored, is_new);
+    let summary = BootstrapSummary::new(config, &bootstrap, restored, is_key_new);
     show_key(global, &summary).context("show the recovery key")?;
-    bootstrap.write().context(match is_new {
+    bootstrap.write().context(match is_key_new {
         true => "the cluster was not created, and the recovery key above is void",
         false => "the cluster was not created",
     })?;
     if !(global.json || global.quiet) {
-        next_steps(config, &summary)?;
+        print_next_steps(config, &summary)?;
     }
     Ok(())
 }
 
 impl BootstrapSummary {
-    fn of(config: &ClusterConfig, bootstrap: &PlannedCluster, restored: Option<Summary>, shows_key: bool) -> Self {
+    fn new(config: &ClusterConfig, bootstrap: &PlannedCluster, restored: Option<Summary>, shows_key: bool) -> Self {
         let plan = bootstrap.plan();
         let bundle_copy = |(name, from): &(cluster_config::Name, PathBuf)| BundleCopy {
             node: name.to_string(),
@@ -135,7 +135,7 @@ fn show_key(global: &Global, summary: &BootstrapSummary) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn next_steps(config: &ClusterConfig, summary: &BootstrapSummary) -> std::io::Result<()> {
+fn print_next_steps(config: &ClusterConfig, summary: &BootstrapSummary) -> std::io::Result<()> {
     output::line(&format!("cluster {} is founded as {}", summary.name, summary.cluster))?;
     output::line(&format!(
         "administrator's certificate: {}",
@@ -157,11 +157,11 @@ fn next_steps(config: &ClusterConfig, summary: &BootstrapSummary) -> std::io::Re
     if !summary.carry.is_empty() {
         output::line(&format!("copy {file} to the same machines"))?;
     }
-    let (whom, name) = match config.nodes.as_slice() {
+    let (scope, name) = match config.nodes.as_slice() {
         [only] => ("", only.name.as_str()),
         _ => ("for each node on its machine, ", "NAME"),
     };
-    output::line(&format!("next, {whom}make the shelves, once, and then run the node:"))?;
+    output::line(&format!("next, {scope}make the shelves, once, and then run the node:"))?;
     output::line(&format!(
         "    holdfast-node --config {file} --node {name} --init-shelves"
     ))?;

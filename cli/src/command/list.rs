@@ -11,7 +11,7 @@ use serde_json::json;
 use super::{Global, note};
 use crate::admin_client::AdminClient;
 use crate::exit::NEEDS_ATTENTION;
-use crate::limits::STATUS_WITHIN;
+use crate::limits::STATUS_TIMEOUT;
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Allow or deny mail by its sender, its network or its header
@@ -68,11 +68,11 @@ pub(super) struct Rule {
     #[arg(long, value_name = "TEXT")]
     comment: Option<String>,
     /// How long until the rule expires, such as 12h, 7d or 6mo [default: never]
-    #[arg(long, value_name = "TIME", value_parser = seconds)]
+    #[arg(long, value_name = "TIME", value_parser = parse_seconds)]
     expires: Option<u64>,
 }
 
-fn seconds(text: &str) -> Result<u64, &'static str> {
+fn parse_seconds(text: &str) -> Result<u64, &'static str> {
     let now = Timestamp::now().to_zoned_datetime(TimeZone::UTC);
     let span = text.parse::<Span>().and_then(|span| span.to_duration(&now));
     let seconds = span.ok().and_then(|span| u64::try_from(span.as_secs()).ok());
@@ -84,21 +84,21 @@ fn seconds(text: &str) -> Result<u64, &'static str> {
 pub(super) fn run(global: &Global, list: &List) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
     match list {
-        List::Allow(rule) => set(global, &client, rule, Effect::Allow)?,
-        List::Junk(rule) => set(global, &client, rule, Effect::Junk)?,
-        List::Deny(rule) => set(global, &client, rule, Effect::Deny)?,
-        List::Remove(which) => remove(global, &client, which)?,
+        List::Allow(rule) => set_rule(global, &client, rule, Effect::Allow)?,
+        List::Junk(rule) => set_rule(global, &client, rule, Effect::Junk)?,
+        List::Deny(rule) => set_rule(global, &client, rule, Effect::Deny)?,
+        List::Remove(selector) => remove(global, &client, selector)?,
         List::Show { all: true, .. } => show(global, &client, &ListRules::All)?,
         List::Show { account, .. } => {
             let call = account.clone().map_or(ListRules::OfSite, ListRules::OfAccount);
             show(global, &client, &call)?;
         }
-        List::Subscriptions => return subscriptions(global, &client),
+        List::Subscriptions => return list_subscriptions(global, &client),
     }
     Ok(ExitCode::SUCCESS)
 }
 
-fn set(global: &Global, client: &AdminClient, rule: &Rule, effect: Effect) -> anyhow::Result<()> {
+fn set_rule(global: &Global, client: &AdminClient, rule: &Rule, effect: Effect) -> anyhow::Result<()> {
     let call = SetRule {
         account: rule.which.account.clone(),
         pattern: rule.which.pattern.clone(),
@@ -110,20 +110,20 @@ fn set(global: &Global, client: &AdminClient, rule: &Rule, effect: Effect) -> an
     report_change(global, &rule.which, &pattern, &format!("set to {effect}"))
 }
 
-fn remove(global: &Global, client: &AdminClient, which: &RuleSelector) -> anyhow::Result<()> {
+fn remove(global: &Global, client: &AdminClient, selector: &RuleSelector) -> anyhow::Result<()> {
     let call = RemoveRule {
-        account: which.account.clone(),
-        pattern: which.pattern.clone(),
+        account: selector.account.clone(),
+        pattern: selector.pattern.clone(),
     };
     let removed = global.block_on(client.call_any(&call))?;
     let pattern = removed.map_err(|error| error.with_advice("holdfast list show --all shows all rules"))?;
-    report_change(global, which, &pattern, "removed")
+    report_change(global, selector, &pattern, "removed")
 }
 
-fn report_change(global: &Global, which: &RuleSelector, pattern: &str, done: &str) -> anyhow::Result<()> {
+fn report_change(global: &Global, selector: &RuleSelector, pattern: &str, done: &str) -> anyhow::Result<()> {
     let text = format!(
         "{pattern} {done} for {}",
-        which.account.as_deref().unwrap_or("the site")
+        selector.account.as_deref().unwrap_or("the site")
     );
     global.report_done(&output::escaped(&text), &json!({ "what": pattern, "done": done }))
 }
@@ -157,13 +157,13 @@ fn show(global: &Global, client: &AdminClient, call: &ListRules) -> anyhow::Resu
     })?)
 }
 
-fn subscriptions(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
+fn list_subscriptions(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
     let (mut rows, mut all_answered) = (Vec::new(), true);
-    for (_, answer) in global.block_on(client.call_all(&ListSubscriptions {}, STATUS_WITHIN))? {
+    for (_, answer) in global.block_on(client.call_all(&ListSubscriptions {}, STATUS_TIMEOUT))? {
         all_answered &= answer.is_ok();
         rows.extend(answer.inspect_err(|error| note(&error.to_string())).unwrap_or_default());
     }
-    rows.sort_by(|one, other| one.name.cmp(&other.name));
+    rows.sort_by(|left, right| left.name.cmp(&right.name));
     if global.json {
         output::json(&rows)?;
     } else {
@@ -204,13 +204,13 @@ mod tests {
     #[test]
     fn expiry_must_be_a_positive_duration_with_a_unit() {
         assert_eq!(
-            ["12h", "7 days", "1w"].map(seconds),
+            ["12h", "7 days", "1w"].map(parse_seconds),
             [Ok(43_200), Ok(604_800), Ok(604_800)]
         );
         assert!(
             ["7", "0d", "-1d", "2027-01-01"]
                 .iter()
-                .all(|text| seconds(text).is_err())
+                .all(|text| parse_seconds(text).is_err())
         );
     }
 }

@@ -78,7 +78,7 @@ mod tests {
 
     #[test]
     fn inventory_from_a_removed_node_is_ignored_even_if_newest() {
-        let without = |name: &str, changes| Inventory {
+        let inventory_without = |name: &str, changes| Inventory {
             cluster: ClusterId([1; 16]),
             revision: (0, changes),
             is_as_founded: false,
@@ -91,9 +91,9 @@ mod tests {
             }],
         };
         let answers = [
-            ("n1", without("n3", 5)),
-            ("n2", without("n3", 4)),
-            ("n3", without("n1", 99)),
+            ("n1", inventory_without("n3", 5)),
+            ("n2", inventory_without("n3", 4)),
+            ("n3", inventory_without("n1", 99)),
         ];
         assert_eq!(newest_inventory(&answers), Some(&answers[0].1));
     }

@@ -71,19 +71,19 @@ fn set_special_use(
     global: &Global,
     client: &AdminClient,
     address: &str,
-    special: &str,
+    special_use: &str,
     mailbox: Option<&str>,
 ) -> anyhow::Result<()> {
     let call = SetSpecialUse {
         address: address.to_owned(),
-        special_use: format!("\\{special}"),
+        special_use: format!("\\{special_use}"),
         mailbox: mailbox.map(str::to_owned),
     };
     let answer = global.block_on(client.call_any(&call))?;
     answer.map_err(|error| error.with_advice("holdfast mailbox list shows the mailboxes of an account"))?;
     let text = match mailbox {
-        Some(name) => format!("{address} uses {name} as the {special} mailbox"),
-        None => format!("{address} gets the {special} mailbox by its name"),
+        Some(name) => format!("{address} uses {name} as the {special_use} mailbox"),
+        None => format!("{address} gets the {special_use} mailbox by its name"),
     };
     global.report_done(
         &text,

@@ -28,8 +28,8 @@ struct ManPagesOutput {
 
 pub(super) fn run(global: &Global, man: &Man) -> anyhow::Result<()> {
     let dir = &man.out;
-    let written = fs::create_dir_all(dir).and_then(|()| clap_mangen::generate_to(Cli::command(), dir));
-    written.with_context(|| format!("write the pages into {}", dir.display()))?;
+    let result = fs::create_dir_all(dir).and_then(|()| clap_mangen::generate_to(Cli::command(), dir));
+    result.with_context(|| format!("write the pages into {}", dir.display()))?;
     let dir = dir.display().to_string();
     global.report_done(
         &format!("the pages are in {dir}: man -l {dir}/holdfast.1"),

@@ -48,7 +48,7 @@ use clap::{ColorChoice, CommandFactory, FromArgMatches, Parser, Subcommand, Valu
 use cluster_config::ClusterConfig;
 use serde::Serialize;
 
-use crate::limits::PROGRESS_AFTER;
+use crate::limits::PROGRESS_DELAY;
 use crate::output;
 use crate::progress::Progress;
 
@@ -73,19 +73,19 @@ pub struct Cli {
 #[derive(clap::Args)]
 struct Global {
     /// The cluster file [default: cluster.toml here, else /etc/holdfast/cluster.toml]
-    #[arg(long, global = true, value_name = "FILE", help_heading = GLOBAL)]
+    #[arg(long, global = true, value_name = "FILE", help_heading = GLOBAL_OPTIONS_HEADING)]
     config: Option<PathBuf>,
     /// The directory that contains cluster.toml
-    #[arg(long, global = true, value_name = "DIR", conflicts_with = "config", help_heading = GLOBAL)]
+    #[arg(long, global = true, value_name = "DIR", conflicts_with = "config", help_heading = GLOBAL_OPTIONS_HEADING)]
     dir: Option<PathBuf>,
     /// Write JSON
-    #[arg(long, global = true, help_heading = GLOBAL)]
+    #[arg(long, global = true, help_heading = GLOBAL_OPTIONS_HEADING)]
     json: bool,
     /// Suppress confirmations and progress; requested output is still shown
-    #[arg(long, short, global = true, help_heading = GLOBAL)]
+    #[arg(long, short, global = true, help_heading = GLOBAL_OPTIONS_HEADING)]
     quiet: bool,
     /// When to use colors; auto means on a terminal, unless NO_COLOR is set
-    #[arg(long, global = true, value_name = "WHEN", default_value_t = ColorChoice::Auto, help_heading = GLOBAL)]
+    #[arg(long, global = true, value_name = "WHEN", default_value_t = ColorChoice::Auto, help_heading = GLOBAL_OPTIONS_HEADING)]
     color: ColorChoice,
 }
 
@@ -102,7 +102,7 @@ Exit status:
   3  needs attention: something is down (status) or wrong (check), not found (trace), or done in part
   4  status: a group has no leader; selftest: a service is down on all nodes
   5  a change may have taken effect or not: check before you retry";
-const GLOBAL: &str = "Options of every command";
+const GLOBAL_OPTIONS_HEADING: &str = "Options of every command";
 /// The cluster file to use if none is given and the current directory has none.
 const SYSTEM_FILE: &str = "/etc/holdfast/cluster.toml";
 
@@ -198,11 +198,11 @@ fn color_choice_from_args(arguments: &[impl AsRef<OsStr>]) -> ColorChoice {
 impl Global {
     /// The path of the cluster file.
     fn cluster_file(&self) -> anyhow::Result<PathBuf> {
-        let here = Path::new("cluster.toml");
+        let local_file = Path::new("cluster.toml");
         match (&self.config, &self.dir) {
             (Some(file), _) => Ok(file.clone()),
-            (None, Some(dir)) => Ok(dir.join(here)),
-            (None, None) if here.is_file() => Ok(here.to_owned()),
+            (None, Some(dir)) => Ok(dir.join(local_file)),
+            (None, None) if local_file.is_file() => Ok(local_file.to_owned()),
             (None, None) if Path::new(SYSTEM_FILE).is_file() => Ok(SYSTEM_FILE.into()),
             (None, None) => bail!(
                 "there is no cluster.toml here and no {SYSTEM_FILE}: name one with --config FILE or --dir DIR, write one as \
@@ -252,7 +252,7 @@ async fn show_progress<F: Future>(progress: &Progress, future: F) -> F::Output {
     tokio::pin!(future);
     tokio::select! {
         output = &mut future => return output,
-        () = tokio::time::sleep(PROGRESS_AFTER) => progress.reveal(),
+        () = tokio::time::sleep(PROGRESS_DELAY) => progress.reveal(),
     }
     future.await
 }
@@ -345,11 +345,11 @@ mod tests {
 
     #[test]
     fn color_option_is_found_at_any_position() {
-        let found = |line: &str| color_choice_from_args(&line.split(' ').collect::<Vec<_>>());
-        assert_eq!(found("holdfast status"), ColorChoice::Auto);
-        assert_eq!(found("holdfast status --color never"), ColorChoice::Never);
-        assert_eq!(found("holdfast --color=always status"), ColorChoice::Always);
-        assert_eq!(found("holdfast --color=plenty status"), ColorChoice::Auto);
-        assert_eq!(found("holdfast --colors never"), ColorChoice::Auto);
+        let choice_for = |line: &str| color_choice_from_args(&line.split(' ').collect::<Vec<_>>());
+        assert_eq!(choice_for("holdfast status"), ColorChoice::Auto);
+        assert_eq!(choice_for("holdfast status --color never"), ColorChoice::Never);
+        assert_eq!(choice_for("holdfast --color=always status"), ColorChoice::Always);
+        assert_eq!(choice_for("holdfast --color=plenty status"), ColorChoice::Auto);
+        assert_eq!(choice_for("holdfast --colors never"), ColorChoice::Auto);
     }
 }

@@ -4,14 +4,14 @@ use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp};
 
-const ADVICE: &str = "write how long ago it was, such as 90m, 12h or 7d; or today, yesterday, 2026-03-01 or \
+const FORMAT_HINT: &str = "write how long ago it was, such as 90m, 12h or 7d; or today, yesterday, 2026-03-01 or \
     '2026-03-01 14:30', all in UTC; or with an offset, as in '2026-03-01 14:30+01:00'";
 
 /// Returns milliseconds since the Unix epoch.
 pub(super) fn parse(text: &str) -> Result<u64, &'static str> {
     let moment = parse_relative_to(text.trim(), Timestamp::now());
     let ms = moment.and_then(|moment| u64::try_from(moment.as_millisecond()).ok());
-    ms.ok_or(ADVICE)
+    ms.ok_or(FORMAT_HINT)
 }
 
 /// Formats a time so that [`parse`] returns exactly the same value.
@@ -55,7 +55,7 @@ mod tests {
     #[test]
     fn time_is_parsed_as_age_day_name_or_date() {
         let now = "2026-03-02T10:00:00Z".parse().unwrap();
-        for (text, meant) in [
+        for (text, expected) in [
             ("90m", "2026-03-02T08:30:00Z"),
             ("2 hours ago", "2026-03-02T08:00:00Z"),
             ("7D", "2026-02-23T10:00:00Z"),
@@ -66,7 +66,7 @@ mod tests {
             ("2026-03-01 14:30:05", "2026-03-01T14:30:05Z"),
             ("2026-03-01 14:30+01:00", "2026-03-01T13:30:00Z"),
         ] {
-            assert_eq!(parse_relative_to(text, now), meant.parse().ok(), "{text}");
+            assert_eq!(parse_relative_to(text, now), expected.parse().ok(), "{text}");
         }
         for text in [
             "",
@@ -76,7 +76,7 @@ mod tests {
             "1969-01-01",
             "2026-03-01T14:30[Asia/Tokyo]",
         ] {
-            assert_eq!(parse(text), Err(ADVICE), "{text}");
+            assert_eq!(parse(text), Err(FORMAT_HINT), "{text}");
         }
     }
 }

@@ -71,12 +71,12 @@ Examples:
 
 pub(super) fn run(global: &Global, node: &Node) -> anyhow::Result<ExitCode> {
     match node {
-        Node::Add(new) => join::add(global, new).map(|()| ExitCode::SUCCESS),
-        Node::Replace(new) => join::replace(global, new).map(|()| ExitCode::SUCCESS),
-        Node::Drain(old) => leave::drain(global, old).map(|()| ExitCode::SUCCESS),
-        Node::Remove(old) => leave::remove(global, old).map(|()| ExitCode::SUCCESS),
-        Node::Refuse(old) => leave::refuse(global, old),
+        Node::Add(new_node) => join::add(global, new_node).map(|()| ExitCode::SUCCESS),
+        Node::Replace(new_node) => join::replace(global, new_node).map(|()| ExitCode::SUCCESS),
+        Node::Drain(old_node) => leave::drain(global, old_node).map(|()| ExitCode::SUCCESS),
+        Node::Remove(old_node) => leave::remove(global, old_node).map(|()| ExitCode::SUCCESS),
+        Node::Refuse(old_node) => leave::refuse(global, old_node),
         Node::Restart(nodes) => restart::run(global, nodes),
-        Node::Restore(lost) => restore::run(global, lost).map(|()| ExitCode::SUCCESS),
+        Node::Restore(lost_node) => restore::run(global, lost_node).map(|()| ExitCode::SUCCESS),
     }
 }

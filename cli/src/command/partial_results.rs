@@ -19,17 +19,17 @@ pub(super) fn replies<T>(answers: Vec<Result<T, CallError>>) -> Result<(Vec<T>, 
         }
     }
     errors.sort_by_key(CallError::is_uncertain);
-    let Some(worst) = errors.pop() else {
+    let Some(worst_error) = errors.pop() else {
         return Ok((replies, None));
     };
     for error in &errors {
         note(&error.to_string());
     }
     if replies.is_empty() {
-        return Err(worst);
+        return Err(worst_error);
     }
-    note(&worst.to_string());
-    let status = if worst.is_uncertain() {
+    note(&worst_error.to_string());
+    let status = if worst_error.is_uncertain() {
         UNCERTAIN
     } else {
         NEEDS_ATTENTION

@@ -7,7 +7,7 @@ use placement::{Pace, RebalanceState};
 use super::Global;
 use super::config::counted;
 use crate::admin_client::AdminClient;
-use crate::limits::PLANNED_MOVES_SHOWN;
+use crate::limits::PLANNED_MOVE_ROWS_MAX;
 use crate::output::{self, Cell, Rows};
 
 /// Show which replicas move, and pause, resume or stop a rebalance
@@ -35,7 +35,7 @@ pub(super) enum Plan {
 
 pub(super) fn run(global: &Global, plan: &Plan) -> anyhow::Result<()> {
     match plan {
-        Plan::Show => show(global, PLANNED_MOVES_SHOWN),
+        Plan::Show => show(global, PLANNED_MOVE_ROWS_MAX),
         Plan::Pause => control_rebalance(global, ControlRebalance::Pause),
         Plan::Resume => control_rebalance(global, ControlRebalance::Resume),
         Plan::Stop => control_rebalance(global, ControlRebalance::Stop),
@@ -59,27 +59,27 @@ pub(super) fn show(global: &Global, planned_max: usize) -> anyhow::Result<()> {
     if global.json {
         return output::json(&report);
     }
-    let shown = if output::is_terminal() {
+    let rows_max = if output::is_terminal() {
         planned_max.saturating_add(moves_in_progress(&report))
     } else {
         usize::MAX
     };
     let header = ["SHELF", "WEIGHT", "REPLICAS", "PLANNED", "NOTE"];
-    table("shelf", &header, report.shelves.iter().map(share_row))?;
+    print_table("shelf", &header, report.shelves.iter().map(share_row))?;
     let header = ["GROUP", "FROM", "TO", "STATE", "REASON"];
-    table("move", &header, report.moves.iter().take(shown).map(move_row))?;
-    table("stuck", &["GROUP", "STUCK ON"], report.stuck.iter().map(stuck_row))?;
+    print_table("move", &header, report.moves.iter().take(rows_max).map(move_row))?;
+    print_table("stuck", &["GROUP", "STUCK ON"], report.stuck.iter().map(stuck_row))?;
     if !output::is_terminal() {
-        return Ok(table("plan", &[], [progress_row(&report)].into_iter())?);
+        return Ok(print_table("plan", &[], [progress_row(&report)].into_iter())?);
     }
     let mut lines = summary(&report);
-    if report.moves.len() > shown {
+    if report.moves.len() > rows_max {
         lines.push("To list all moves: holdfast rebalance --dry-run".to_owned());
     }
     Ok(output::line(&lines.join("\n"))?)
 }
 
-fn table(kind: &str, header: &[&str], rows: impl Iterator<Item = Vec<Cell>>) -> std::io::Result<()> {
+fn print_table(kind: &str, header: &[&str], rows: impl Iterator<Item = Vec<Cell>>) -> std::io::Result<()> {
     let rows: Vec<_> = rows.collect();
     if rows.is_empty() {
         return Ok(());
@@ -153,19 +153,21 @@ fn moves_in_progress(report: &PlanReport) -> usize {
 
 /// Describes the state of the rebalance in sentences, with the command that changes that state.
 fn summary(report: &PlanReport) -> Vec<String> {
-    let (moved, left, moving) = (report.moved, report.moves.len(), moves_in_progress(report));
-    let all = counted(moved as usize + left, "move", "moves");
-    let progress = format!("{moved} of {all} done, {moving} under way");
-    let rest = format!("{} left, {moving} under way", counted(left, "move", "moves"));
+    let (moved, remaining, moving) = (report.moved, report.moves.len(), moves_in_progress(report));
+    let total = counted(moved as usize + remaining, "move", "moves");
+    let progress = format!("{moved} of {total} done, {moving} under way");
+    let remaining_text = format!("{} left, {moving} under way", counted(remaining, "move", "moves"));
     let mut lines = vec![match (report.state, report.pace) {
-        (RebalanceState::Paused, _) if left == 0 => "Balancing is paused. No move is left.".to_owned(),
+        (RebalanceState::Paused, _) if remaining == 0 => "Balancing is paused. No move is left.".to_owned(),
         (RebalanceState::Paused, _) => format!("Balancing is paused: {progress}."),
-        _ if left == 0 && (report.waits.is_some() || !report.stuck.is_empty()) => "Nothing can move now.".to_owned(),
-        _ if left == 0 => "Nothing to move: the shelves are as even as safety and free space allow.".to_owned(),
+        _ if remaining == 0 && (report.waits.is_some() || !report.stuck.is_empty()) => {
+            "Nothing can move now.".to_owned()
+        }
+        _ if remaining == 0 => "Nothing to move: the shelves are as even as safety and free space allow.".to_owned(),
         (RebalanceState::Running, Some(pace)) => format!("Rebalancing at {} pace: {progress}.", pace_name(pace)),
         (RebalanceState::Running, None) => format!("The cluster balances by itself: {progress}."),
-        (RebalanceState::Stopped, _) => format!("The last rebalance was stopped: {rest}."),
-        (RebalanceState::Idle, _) => format!("No rebalance runs: {rest}."),
+        (RebalanceState::Stopped, _) => format!("The last rebalance was stopped: {remaining_text}."),
+        (RebalanceState::Idle, _) => format!("No rebalance runs: {remaining_text}."),
     }];
     if let (Some(rate), Some(left_s @ 1..)) = (report.moves_per_hour, report.left_s) {
         lines.push(format!(
@@ -177,7 +179,7 @@ fn summary(report: &PlanReport) -> Vec<String> {
         report
             .waits
             .iter()
-            .map(|why| format!("Moves for balance wait: {}.", output::escaped(why))),
+            .map(|reason| format!("Moves for balance wait: {}.", output::escaped(reason))),
     );
     if !report.stuck.is_empty() {
         let stuck = counted(

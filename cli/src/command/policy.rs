@@ -10,7 +10,7 @@ use futures::stream::{self, StreamExt};
 use super::size::{self, Size};
 use super::{Changed, Global, account};
 use crate::admin_client::AdminClient;
-use crate::limits::ACCOUNTS_TOLD_AT_ONCE;
+use crate::limits::QUOTA_UPDATE_CONCURRENCY;
 use crate::output::{self, Rows};
 
 /// Show and set the default quota and domain, the postmaster, the time zone, rules for senders, and how long deleted and undeliverable mail is kept
@@ -66,7 +66,7 @@ pub(super) fn run(global: &Global, policy: &Policy) -> anyhow::Result<()> {
         Policy::Set(set) => {
             size::warn_if_no_unit(set.default_quota);
             size::warn_if_no_unit(set.undeliverable_size);
-            global.block_on(change(&client, set))??;
+            global.block_on(apply_changes(&client, set))??;
             let what = "policy";
             global.report_done("the policy is set", &Changed { what, done: "set" })
         }
@@ -130,7 +130,7 @@ fn show(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
     Ok(())
 }
 
-async fn change(client: &AdminClient, set: &Set) -> anyhow::Result<()> {
+async fn apply_changes(client: &AdminClient, set: &Set) -> anyhow::Result<()> {
     let quota = set.default_quota.map(Size::limit);
     let changes = [
         quota.map(PolicyChange::DefaultQuotaBytes),
@@ -158,16 +158,16 @@ async fn change(client: &AdminClient, set: &Set) -> anyhow::Result<()> {
     }
     // Groups store the quotas of their accounts, not the policy, so each account with the default quota is updated. An account
     // that is still being created gets its quota on completion.
-    let accounts = account::all(client).await?.into_iter();
+    let accounts = account::fetch_all(client).await?.into_iter();
     let updates = accounts
         .filter(|account| account.quota_bytes.is_none() && account.state != "creating")
         .map(|account| async move {
             let address = account.addresses.into_iter().next().unwrap_or_default();
-            let (quota_bytes, called) = (None, address.clone());
+            let (quota_bytes, account_name) = (None, address.clone());
             let updates = client.call_any(&SetQuota { address, quota_bytes }).await;
-            updates.err().map(|error| format!("{called}: {error:#}"))
+            updates.err().map(|error| format!("{account_name}: {error:#}"))
         });
-    let updates = stream::iter(updates).buffer_unordered(ACCOUNTS_TOLD_AT_ONCE);
+    let updates = stream::iter(updates).buffer_unordered(QUOTA_UPDATE_CONCURRENCY);
     let failures: Vec<_> = updates.filter_map(future::ready).collect().await;
     ensure!(
         failures.is_empty(),

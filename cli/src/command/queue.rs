@@ -133,11 +133,11 @@ fn filter_required_group() -> ArgGroup {
 
 impl FilterArgs {
     fn filter(&self) -> QueueFilter {
-        let bare = |text: &String| text.trim_matches(['<', '>']).to_owned();
+        let strip_brackets = |text: &String| text.trim_matches(['<', '>']).to_owned();
         QueueFilter {
-            ids: self.ids.iter().map(bare).collect(),
-            recipient: self.to.as_ref().map(bare),
-            from: self.from.as_ref().map(bare),
+            ids: self.ids.iter().map(strip_brackets).collect(),
+            recipient: self.to.as_ref().map(strip_brackets),
+            from: self.from.as_ref().map(strip_brackets),
             domain: self.domain.as_ref().map(Domain::to_string),
             reason: self.reason,
             said: self.said.clone(),
@@ -150,11 +150,17 @@ const NO_SUCH_MAIL: &str =
 
 pub(super) fn run(global: &Global, queue: &Queue) -> anyhow::Result<ExitCode> {
     let client = &AdminClient::new(global.cluster()?)?;
-    let (action, which) = match &queue.command {
+    let (action, filter_args) = match &queue.command {
         None => return list::list(global, client, &QueueFilter::default(), false),
-        Some(Command::List { which, all }) => return list::list(global, client, &which.filter(), *all),
-        Some(Command::Summary { which, by_sender }) => {
-            return summary::run(global, client, &which.filter(), *by_sender);
+        Some(Command::List {
+            which: filter_args,
+            all,
+        }) => return list::list(global, client, &filter_args.filter(), *all),
+        Some(Command::Summary {
+            which: filter_args,
+            by_sender,
+        }) => {
+            return summary::run(global, client, &filter_args.filter(), *by_sender);
         }
         Some(Command::Show { id }) => {
             let ids = vec![id.clone()];
@@ -168,23 +174,29 @@ pub(super) fn run(global: &Global, queue: &Queue) -> anyhow::Result<ExitCode> {
                 .filter(),
             );
         }
-        Some(Command::Retry(which)) => (QueueAction::Retry, which),
-        Some(Command::Hold(which)) => (QueueAction::Hold, which),
-        Some(Command::Release { which, redirect: None }) => (QueueAction::Release, which),
-        Some(Command::Release { which, redirect }) => {
+        Some(Command::Retry(filter_args)) => (QueueAction::Retry, filter_args),
+        Some(Command::Hold(filter_args)) => (QueueAction::Hold, filter_args),
+        Some(Command::Release {
+            which: filter_args,
+            redirect: None,
+        }) => (QueueAction::Release, filter_args),
+        Some(Command::Release {
+            which: filter_args,
+            redirect,
+        }) => {
             let reason = Some(QueueReason::Undeliverable);
             ensure!(
-                which.reason.or(reason) == reason,
+                filter_args.reason.or(reason) == reason,
                 "only undeliverable mail can be redirected"
             );
             let filter = QueueFilter {
                 reason,
-                ..which.filter()
+                ..filter_args.filter()
             };
             return change::run(global, client, QueueAction::Release, &filter, redirect.as_deref());
         }
-        Some(Command::Bounce(which)) => (QueueAction::Bounce, which),
-        Some(Command::Remove(which)) => (QueueAction::Remove, which),
+        Some(Command::Bounce(filter_args)) => (QueueAction::Bounce, filter_args),
+        Some(Command::Remove(filter_args)) => (QueueAction::Remove, filter_args),
     };
-    change::run(global, client, action, &which.filter(), None)
+    change::run(global, client, action, &filter_args.filter(), None)
 }

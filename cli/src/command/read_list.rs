@@ -25,18 +25,18 @@ pub(super) struct ReadList {
 
 pub(super) fn run(list: &ReadList) -> anyhow::Result<()> {
     let text = text::read(stdin().lock()).context("read the list from standard input")?;
-    for line in plain_lines(&text, list.passwords.into())? {
+    for line in normalize_lines(&text, list.passwords.into())? {
         output::line(&line)?;
     }
     Ok(())
 }
 
-fn plain_lines(text: &str, passwords: usize) -> anyhow::Result<Vec<String>> {
+fn normalize_lines(text: &str, passwords: usize) -> anyhow::Result<Vec<String>> {
     let (mut lines, mut errors) = (Vec::new(), String::new());
     let numbered = text.lines().map(trimmed).zip(1..);
     for (line, number) in numbered.filter(|(line, _)| !line.is_empty() && !line.starts_with('#')) {
-        let fields = fields(line, passwords);
-        match check(&fields, passwords) {
+        let fields = split_fields(line, passwords);
+        match validate_fields(&fields, passwords) {
             Ok(()) => lines.push(fields.join("\t")),
             Err(error) => errors += &format!("\n  line {number} {error}"),
         }
@@ -46,7 +46,7 @@ fn plain_lines(text: &str, passwords: usize) -> anyhow::Result<Vec<String>> {
     Ok(lines)
 }
 
-fn fields(mut line: &str, passwords: usize) -> Vec<&str> {
+fn split_fields(mut line: &str, passwords: usize) -> Vec<&str> {
     let mut fields: Vec<&str> = line
         .split('\t')
         .map(trimmed)
@@ -66,9 +66,9 @@ fn fields(mut line: &str, passwords: usize) -> Vec<&str> {
     fields
 }
 
-fn check(fields: &[&str], passwords: usize) -> anyhow::Result<()> {
-    if let Some(odd) = fields.iter().copied().find_map(describe_lookalike) {
-        bail!("has {odd}; type it again");
+fn validate_fields(fields: &[&str], passwords: usize) -> anyhow::Result<()> {
+    if let Some(lookalike) = fields.iter().copied().find_map(describe_lookalike) {
+        bail!("has {lookalike}; type it again");
     }
     let is_quoted = |field: &&str| field.starts_with('"') && field.ends_with('"');
     ensure!(
@@ -83,8 +83,11 @@ fn check(fields: &[&str], passwords: usize) -> anyhow::Result<()> {
         Address::new(fields[0]).is_ok(),
         "does not begin with an address; put # before a heading"
     );
-    let found = fields.len() - 1;
-    ensure!(found == passwords, "has {found} passwords instead of {passwords}");
+    let password_count = fields.len() - 1;
+    ensure!(
+        password_count == passwords,
+        "has {password_count} passwords instead of {passwords}"
+    );
     Ok(())
 }
 
@@ -95,14 +98,14 @@ mod tests {
     #[test]
     fn each_line_is_parsed_into_address_and_passwords() {
         let list = "# who\n a@x.org  old new one \n\nb@x.org\u{a0}#1 a\"b\nc@x.org\told one\tnew\t";
-        let plain = ["a@x.org\told\tnew one", "b@x.org\t#1\ta\"b", "c@x.org\told one\tnew"];
-        assert_eq!(plain_lines(list, 2).unwrap(), plain);
+        let expected = ["a@x.org\told\tnew one", "b@x.org\t#1\ta\"b", "c@x.org\told one\tnew"];
+        assert_eq!(normalize_lines(list, 2).unwrap(), expected);
     }
 
     #[test]
     fn errors_name_every_invalid_line_without_showing_passwords() {
         let list = "Address Password\na@x.org;secret\nb@x.org\nc@x.org \"secret\"\nd@x.org secret\u{2019}s\ne@x.org\tsecret\tEve";
-        let error = plain_lines(list, 1).unwrap_err().to_string();
+        let error = normalize_lines(list, 1).unwrap_err().to_string();
         for cause in [
             "1 does not",
             "2 has commas",

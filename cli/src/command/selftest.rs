@@ -23,7 +23,7 @@ pub(super) struct Selftest {}
 pub(super) fn run(global: &Global, _: &Selftest) -> anyhow::Result<ExitCode> {
     let file_config = global.cluster()?;
     let client = Client::new(&file_config.admin_authority())?;
-    let config = Inventory::load(&file_config.admin_dir)?.map(|known| known.complete_config(&file_config));
+    let config = Inventory::load(&file_config.admin_dir)?.map(|inventory| inventory.complete_config(&file_config));
     let report = global.block_on(client.run(&config.unwrap_or(file_config)))?;
     if global.json {
         output::json(&report)?;

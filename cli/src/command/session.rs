@@ -35,12 +35,12 @@ pub(super) enum Session {
         /// An address of the account
         address: String,
         /// End only this session, as session list names it
-        #[arg(long, value_name = "NODE/NUMBER", value_parser = node_and_number)]
+        #[arg(long, value_name = "NODE/NUMBER", value_parser = parse_session_id)]
         only: Option<(String, u64)>,
     },
 }
 
-fn node_and_number(text: &str) -> Result<(String, u64), &'static str> {
+fn parse_session_id(text: &str) -> Result<(String, u64), &'static str> {
     text.split_once('/')
         .and_then(|(node, number)| Some((node.to_owned(), number.parse().ok()?)))
         .ok_or("write it as in n2/17: holdfast session list shows all sessions")
@@ -63,14 +63,14 @@ pub(super) fn run(global: &Global, session: &Session) -> anyhow::Result<ExitCode
 }
 
 fn list(global: &Global, client: &AdminClient, address: Option<&str>) -> anyhow::Result<ExitCode> {
-    let found = address.map(|address| account::find(global, client, address));
-    let account = found.transpose()?.map(|row| row.account);
+    let account_row = address.map(|address| account::find(global, client, address));
+    let account = account_row.transpose()?.map(|row| row.account);
     let calls = client
         .config()
         .nodes
         .iter()
         .map(|node| fetch_node_sessions(client, node, account));
-    let (lists, failed) = partial_results::replies(global.block_on(join_all(calls))?)?;
+    let (lists, failure_status) = partial_results::replies(global.block_on(join_all(calls))?)?;
     let mut sessions: Vec<_> = lists.into_iter().flatten().collect();
     sessions.sort_by_cached_key(|session| (session.row.address.clone(), session.row.since_ms));
     if global.json {
@@ -83,7 +83,7 @@ fn list(global: &Global, client: &AdminClient, address: Option<&str>) -> anyhow:
             empty_text: "no session was found",
         })?;
     }
-    Ok(failed.unwrap_or(ExitCode::SUCCESS))
+    Ok(failure_status.unwrap_or(ExitCode::SUCCESS))
 }
 
 async fn fetch_node_sessions<'n>(
@@ -91,14 +91,14 @@ async fn fetch_node_sessions<'n>(
     node: &'n NodeConfig,
     account: Option<u64>,
 ) -> Result<Vec<NodeSession<'n>>, CallError> {
-    let (mut all, mut after) = (Vec::new(), None);
+    let (mut sessions, mut after) = (Vec::new(), None);
     loop {
         let page = client.call(node, &ListSessions { account, after }).await?;
         after = page.rows.last().map(|last| (last.account, last.number));
         let node = node.name.as_str();
-        all.extend(page.rows.into_iter().map(|row| NodeSession { node, row }));
+        sessions.extend(page.rows.into_iter().map(|row| NodeSession { node, row }));
         if !page.more || after.is_none() {
-            return Ok(all);
+            return Ok(sessions);
         }
     }
 }
@@ -125,7 +125,7 @@ fn end(global: &Global, client: &AdminClient, address: &str, only: Option<&(Stri
         number: only.map(|(_, number)| *number),
     };
     let calls = nodes.iter().map(|node| client.call(node, &call));
-    let (replies, failed) = partial_results::replies(global.block_on(join_all(calls))?)?;
+    let (replies, failure_status) = partial_results::replies(global.block_on(join_all(calls))?)?;
     let ended: usize = replies.iter().map(|reply| reply.ended).sum();
     if let Some((node, number)) = only {
         ensure!(
@@ -139,5 +139,5 @@ fn end(global: &Global, client: &AdminClient, address: &str, only: Option<&(Stri
         _ => format!("{ended} sessions of {address} are ended"),
     };
     global.report_done(&text, &SessionsEnded { ended })?;
-    Ok(failed.unwrap_or(ExitCode::SUCCESS))
+    Ok(failure_status.unwrap_or(ExitCode::SUCCESS))
 }

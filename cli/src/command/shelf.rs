@@ -17,7 +17,7 @@ use serde::Serialize;
 use super::{Changed, Global, note, status};
 use crate::admin_client::AdminClient;
 use crate::exit::NEEDS_ATTENTION;
-use crate::limits::STATUS_WITHIN;
+use crate::limits::STATUS_TIMEOUT;
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Add and remove shelves, show and explain their state, and test them
@@ -119,8 +119,8 @@ impl ShelfArg {
         let unknown = || anyhow!("there is no shelf {}: holdfast shelf list shows all", self.shelf);
         let (node, shelf) = self.shelf.split_once('/').with_context(unknown)?;
         let config = client.config().node(node).with_context(unknown)?;
-        let is_there = config.shelves.iter().any(|dir| dir.name.as_str() == shelf);
-        is_there.then_some((config, shelf)).with_context(unknown)
+        let exists = config.shelves.iter().any(|dir| dir.name.as_str() == shelf);
+        exists.then_some((config, shelf)).with_context(unknown)
     }
 }
 
@@ -134,55 +134,68 @@ struct NodeShelf {
 
 pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
-    let done = match shelf {
+    let result = match shelf {
         Shelf::List => list(global, &client),
-        Shelf::Show(which) => show(global, &fetch_report(global, &client, which)?),
-        Shelf::Explain(which) => explain(global, &fetch_report(global, &client, which)?),
-        Shelf::Probe(which) => return probe(global, &client, which),
-        Shelf::Scrub(which) => {
+        Shelf::Show(shelf_arg) => show(global, &fetch_report(global, &client, shelf_arg)?),
+        Shelf::Explain(shelf_arg) => explain(global, &fetch_report(global, &client, shelf_arg)?),
+        Shelf::Probe(shelf_arg) => return probe(global, &client, shelf_arg),
+        Shelf::Scrub(shelf_arg) => {
             let detail = "all its data is being read; holdfast events shows when that is done";
             send_shelf_command(
                 global,
                 &client,
-                which,
+                shelf_arg,
                 |shelf| ScrubShelf { shelf },
                 "being scrubbed",
                 detail,
             )
         }
-        Shelf::Reopen(which) => {
+        Shelf::Reopen(shelf_arg) => {
             let detail = "it is being checked; holdfast shelf explain shows its state";
             send_shelf_command(
                 global,
                 &client,
-                which,
+                shelf_arg,
                 |shelf| RecheckShelf { shelf },
                 "looked at",
                 detail,
             )
         }
-        Shelf::Trust(which) => {
+        Shelf::Trust(shelf_arg) => {
             let detail = "it is healthy, and not on probation";
-            send_shelf_command(global, &client, which, |shelf| TrustShelf { shelf }, "trusted", detail)
+            send_shelf_command(
+                global,
+                &client,
+                shelf_arg,
+                |shelf| TrustShelf { shelf },
+                "trusted",
+                detail,
+            )
         }
-        Shelf::Add(Replace { which, accept_risk }) => change::add(global, client, which, *accept_risk),
+        Shelf::Add(Replace {
+            which: shelf_arg,
+            accept_risk,
+        }) => change::add(global, client, shelf_arg, *accept_risk),
         Shelf::Remove(old) => change::remove(global, client, old),
         Shelf::Drain(arguments) => drain(global, &client, arguments),
-        Shelf::Replace(Replace { which, accept_risk }) => {
+        Shelf::Replace(Replace {
+            which: shelf_arg,
+            accept_risk,
+        }) => {
             let accept_risk = *accept_risk;
             let detail =
                 "a new shelf is being created; holdfast events shows when its groups have all their replicas again";
             send_shelf_command(
                 global,
                 &client,
-                which,
+                shelf_arg,
                 |shelf| ReplaceShelf { shelf, accept_risk },
                 "replaced",
                 detail,
             )
         }
     };
-    done.map(|()| ExitCode::SUCCESS)
+    result.map(|()| ExitCode::SUCCESS)
 }
 
 /// Returns a line for each shelf on probation, with the command that ends the probation.
@@ -190,10 +203,10 @@ pub(super) fn probations(cluster: &ClusterStatus) -> Vec<String> {
     let mut lines = Vec::new();
     for node in &cluster.nodes {
         for shelf in node.shelves.iter().filter(|shelf| shelf.state == ShelfState::Suspect) {
-            let place = format!("{}/{}", node.name, shelf.name);
+            let shelf_name = format!("{}/{}", node.name, shelf.name);
             lines.push(format!(
-                "probation: {place} leads nothing until it has been well for a while; if the cause is fixed, \
-                 holdfast shelf trust {place} ends that now"
+                "probation: {shelf_name} leads nothing until it has been well for a while; if the cause is fixed, \
+                 holdfast shelf trust {shelf_name} ends that now"
             ));
         }
     }
@@ -204,20 +217,20 @@ pub(super) fn probations(cluster: &ClusterStatus) -> Vec<String> {
 fn send_shelf_command<C: Call<Reply = Done>>(
     global: &Global,
     client: &AdminClient,
-    which: &ShelfArg,
+    shelf_arg: &ShelfArg,
     call: impl Fn(String) -> C,
     done: &str,
     detail: &str,
 ) -> anyhow::Result<()> {
-    let (node, shelf) = which.find(client)?;
+    let (node, shelf) = shelf_arg.find(client)?;
     global.block_on(client.call(node, &call(shelf.to_owned())))??;
-    let what = &which.shelf;
-    global.report_done(&format!("{what}: {detail}"), &Changed { what, done })
+    let shelf_name = &shelf_arg.shelf;
+    global.report_done(&format!("{shelf_name}: {detail}"), &Changed { what: shelf_name, done })
 }
 
 fn drain(global: &Global, client: &AdminClient, arguments: &Drain) -> anyhow::Result<()> {
-    let (which, drained, accept_risk) = (&arguments.which, !arguments.cancel, arguments.accept_risk);
-    let (node, shelf) = which.find(client)?;
+    let (shelf_arg, drained, accept_risk) = (&arguments.which, !arguments.cancel, arguments.accept_risk);
+    let (node, shelf) = shelf_arg.find(client)?;
     let (node, shelf) = (node.name.to_string(), shelf.to_owned());
     let call = DrainShelf {
         node,
@@ -226,7 +239,7 @@ fn drain(global: &Global, client: &AdminClient, arguments: &Drain) -> anyhow::Re
         accept_risk,
     };
     let DrainReply { copies } = global.block_on(client.call_any(&call))??;
-    let what = &which.shelf;
+    let shelf_name = &shelf_arg.shelf;
     let (done, detail) = match (drained, copies) {
         (true, 0) => ("drained", "it is empty".to_owned()),
         (true, copies) => (
@@ -235,21 +248,21 @@ fn drain(global: &Global, client: &AdminClient, arguments: &Drain) -> anyhow::Re
         ),
         (false, _) => ("in use again", "it accepts replicas again".to_owned()),
     };
-    global.report_done(&format!("{what}: {detail}"), &Changed { what, done })
+    global.report_done(&format!("{shelf_name}: {detail}"), &Changed { what: shelf_name, done })
 }
 
-fn probe(global: &Global, client: &AdminClient, which: &ShelfArg) -> anyhow::Result<ExitCode> {
-    let (node, shelf) = which.find(client)?;
+fn probe(global: &Global, client: &AdminClient, shelf_arg: &ShelfArg) -> anyhow::Result<ExitCode> {
+    let (node, shelf) = shelf_arg.find(client)?;
     let shelf = shelf.to_owned();
-    let probed = global.block_on(client.call(node, &ProbeShelf { shelf }))??;
-    let all_passed = probed.steps.iter().all(|row| row.trouble.is_none());
+    let report = global.block_on(client.call(node, &ProbeShelf { shelf }))??;
+    let all_passed = report.steps.iter().all(|row| row.trouble.is_none());
     let status = if all_passed {
         ExitCode::SUCCESS
     } else {
         NEEDS_ATTENTION.into()
     };
     if global.json {
-        return output::json(&probed).map(|()| status);
+        return output::json(&report).map(|()| status);
     }
     let step = |row: &ProbeRow| {
         let outcome = row.trouble.as_deref();
@@ -259,26 +272,26 @@ fn probe(global: &Global, client: &AdminClient, which: &ShelfArg) -> anyhow::Res
     output::rows(&Rows {
         kind: None,
         header: &["TRIED", "OUTCOME"],
-        rows: &probed.steps.iter().map(step).collect::<Vec<_>>(),
+        rows: &report.steps.iter().map(step).collect::<Vec<_>>(),
         empty_text: "",
     })?;
     Ok(status)
 }
 
-fn fetch_report(global: &Global, client: &AdminClient, which: &ShelfArg) -> anyhow::Result<ShelfReport> {
-    let (node, shelf) = which.find(client)?;
+fn fetch_report(global: &Global, client: &AdminClient, shelf_arg: &ShelfArg) -> anyhow::Result<ShelfReport> {
+    let (node, shelf) = shelf_arg.find(client)?;
     let shelf = shelf.to_owned();
     Ok(global.block_on(client.call(node, &GetShelf { shelf }))??)
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let answers = global.block_on(client.call_all(&GetNode {}, STATUS_WITHIN))?;
-    let mut all = Vec::new();
+    let answers = global.block_on(client.call_all(&GetNode {}, STATUS_TIMEOUT))?;
+    let mut shelves = Vec::new();
     for (config, answer) in answers {
         match answer {
             Ok(report) => {
                 let node = config.name.to_string();
-                all.extend(report.shelves.into_iter().map(|row| NodeShelf {
+                shelves.extend(report.shelves.into_iter().map(|row| NodeShelf {
                     node: node.clone(),
                     row,
                 }));
@@ -287,20 +300,20 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         }
     }
     if global.json {
-        return output::json(&all);
+        return output::json(&shelves);
     }
     output::rows(&Rows {
         kind: None,
         header: &["SHELF", "STATE", "FREE", "OF", "SCRUBBED (UTC)", "NOTE"],
-        rows: &all.iter().map(list_row).collect::<Vec<_>>(),
+        rows: &shelves.iter().map(list_row).collect::<Vec<_>>(),
         empty_text: "no node reports its shelves",
     })?;
     Ok(())
 }
 
-fn list_row(of: &NodeShelf) -> Vec<Cell> {
-    let [name, state, free, total, note] = status::shelf_row(&of.node, &of.row);
-    vec![name, state, free, total, last_scrub_cell(&of.row), note]
+fn list_row(shelf: &NodeShelf) -> Vec<Cell> {
+    let [name, state, free, total, note] = status::shelf_row(&shelf.node, &shelf.row);
+    vec![name, state, free, total, last_scrub_cell(&shelf.row), note]
 }
 
 /// When the last full scrub of the shelf finished.
@@ -339,21 +352,21 @@ fn show(global: &Global, report: &ShelfReport) -> anyhow::Result<()> {
 }
 
 fn replica_row(replica: &ReplicaRow) -> Vec<Cell> {
-    let votes = replica
+    let is_voter = replica
         .members
         .iter()
         .any(|member| member.replica == replica.replica && member.votes);
-    let role = match (replica.leads, votes) {
+    let role = match (replica.leads, is_voter) {
         (true, _) => "leads",
         (false, true) => "follows",
         (false, false) => "learns",
     };
-    let behind = replica.committed_index.saturating_sub(replica.applied_index);
+    let apply_lag = replica.committed_index.saturating_sub(replica.applied_index);
     vec![
         replica.replica.to_string().into(),
         replica.group.to_string().into(),
         role.into(),
-        behind.to_string().into(),
+        apply_lag.to_string().into(),
     ]
 }
 
@@ -365,9 +378,9 @@ fn explain(global: &Global, report: &ShelfReport) -> anyhow::Result<()> {
     let since = output::time(report.since_ms);
     output::line(&format!("{} is {} since {since} UTC", name.text, state.painted()))?;
     output::line(&format!("  {}", report.means))?;
-    let why = report.row.reason.iter().chain(&report.evidence);
+    let reasons = report.row.reason.iter().chain(&report.evidence);
     let parts = [
-        ("Why", why.map(String::as_str).collect::<Vec<_>>()),
+        ("Why", reasons.map(String::as_str).collect::<Vec<_>>()),
         ("What happens next", vec![report.next.as_str()]),
         ("What to do", vec![report.advice.as_str()]),
     ];

@@ -3,7 +3,7 @@
 use std::time::UNIX_EPOCH;
 
 use anyhow::Context;
-use cluster_config::limits::PASS_MINUTES_MAX;
+use cluster_config::limits::SIGN_IN_TOKEN_MINUTES_MAX;
 use serde_json::json;
 
 use super::Global;
@@ -17,7 +17,7 @@ use crate::{admin_client, output};
 #[command(after_help = "Examples:\n  holdfast sign-in\n  holdfast sign-in --minutes 480")]
 pub(super) struct SignIn {
     /// Minutes for which the link is valid, up to 720
-    #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(u64).range(1..=PASS_MINUTES_MAX))]
+    #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(u64).range(1..=SIGN_IN_TOKEN_MINUTES_MAX))]
     minutes: u64,
 }
 
@@ -25,12 +25,12 @@ pub(super) fn run(global: &Global, sign_in: &SignIn) -> anyhow::Result<()> {
     let config = global.cluster()?;
     let origin = config.page_origin();
     let origin = origin.context("no node serves the page: set web = true in [service] of the cluster file")?;
-    let end_s = UNIX_EPOCH.elapsed()?.as_secs() + sign_in.minutes * 60;
+    let expires_s = UNIX_EPOCH.elapsed()?.as_secs() + sign_in.minutes * 60;
     let (credentials, _) = admin_client::credentials(&config)?;
-    let pass = credentials.sign_in_token(end_s)?;
-    let link = format!("{origin}/admin/sign-in?pass={pass}");
+    let token = credentials.sign_in_token(expires_s)?;
+    let link = format!("{origin}/admin/sign-in?pass={token}");
     match global.json {
-        true => output::json(&json!({ "link": link, "until_ms": end_s * 1_000 })),
+        true => output::json(&json!({ "link": link, "until_ms": expires_s * 1_000 })),
         false => Ok(output::line(&link)?),
     }
 }

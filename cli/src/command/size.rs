@@ -5,12 +5,12 @@
 use std::io::{IsTerminal, stderr};
 use std::str::FromStr;
 
-use cluster_config::limits::MESSAGE_BYTES_LOW;
+use cluster_config::limits::MESSAGE_SIZE_LIMIT_MIN_BYTES;
 use cluster_config::text::trimmed;
 
 use super::note;
 
-const ADVICE: &str = "write it as in 500M or 5G";
+const FORMAT_HINT: &str = "write it as in 500M or 5G";
 
 /// A quota.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,10 +34,10 @@ impl Size {
 /// Warns that a bare number means bytes: always on a terminal, and in a script only if hardly any message would fit.
 pub(super) fn warn_if_no_unit(size: Option<Size>) {
     if let Some(Size { bytes, .. }) = size.filter(|size| size.is_bare_number)
-        && (bytes < MESSAGE_BYTES_LOW || stderr().is_terminal())
+        && (bytes < MESSAGE_SIZE_LIMIT_MIN_BYTES || stderr().is_terminal())
     {
         note(&format!(
-            "{bytes} without a unit means {bytes} bytes; if you meant more, {ADVICE}"
+            "{bytes} without a unit means {bytes} bytes; if you meant more, {FORMAT_HINT}"
         ));
     }
 }
@@ -61,7 +61,7 @@ impl FromStr for Size {
             "m" | "mb" | "mib" => 20,
             "g" | "gb" | "gib" => 30,
             "t" | "tb" | "tib" => 40,
-            _ => return Err(ADVICE),
+            _ => return Err(FORMAT_HINT),
         };
         let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
         // 1,500 and 1.500 each mean 1500 in one country and 1.5 in another.
@@ -69,9 +69,9 @@ impl FromStr for Size {
             return Err("write no comma and at most two decimals, as in 1500M or 1.5G");
         }
         if number.is_empty() {
-            return Err(ADVICE);
+            return Err(FORMAT_HINT);
         }
-        let hundredths: u128 = format!("{whole}{decimals:0<2}").parse().map_err(|_| ADVICE)?;
+        let hundredths: u128 = format!("{whole}{decimals:0<2}").parse().map_err(|_| FORMAT_HINT)?;
         match u64::try_from(hundredths.saturating_mul(1 << shift) / 100) {
             Err(_) => Err("the size is too large"),
             Ok(0) => Err("write none for no limit"),
@@ -113,7 +113,7 @@ mod tests {
             [3 << 29, 1 << 38, 500, 0].map(Ok)
         );
         assert_eq!("default".parse(), Ok(QuotaSize(None)));
-        for wrong in [
+        for invalid in [
             "",
             "G",
             "5X",
@@ -125,7 +125,7 @@ mod tests {
             "1.5",
             "1 5G",
         ] {
-            assert!(bytes(wrong).is_err(), "{wrong:?}");
+            assert!(bytes(invalid).is_err(), "{invalid:?}");
         }
     }
 }

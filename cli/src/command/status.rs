@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep};
 use super::Global;
 use crate::admin_client::{AdminClient, CallError, format_admin_address};
 use crate::exit::{NEEDS_ATTENTION, NO_LEADER};
-use crate::limits::{HAND_OVER_LOOK_EVERY, HAND_OVER_WITHIN, STATUS_WITHIN};
+use crate::limits::{LEADER_TRANSFER_POLL_INTERVAL, LEADER_TRANSFER_TIMEOUT, STATUS_TIMEOUT};
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Show the state of nodes, shelves and groups, and which failures the cluster would survive now
@@ -27,25 +27,25 @@ use crate::output::{self, Cell, Rows, Tone};
 pub(super) struct Status {}
 
 pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
-    let before = AdminClient::new(global.cluster()?)?;
+    let initial_client = AdminClient::new(global.cluster()?)?;
     let (mut answers, inventories) = global.block_on(futures::future::join(
-        before.call_all(&GetNode {}, STATUS_WITHIN),
-        before.call_all(&GetInventory { is_fresh: false }, STATUS_WITHIN),
+        initial_client.call_all(&GetNode {}, STATUS_TIMEOUT),
+        initial_client.call_all(&GetInventory { is_fresh: false }, STATUS_TIMEOUT),
     ))?;
-    let mut client = before.clone();
+    let mut client = initial_client.clone();
     let inventories = inventories
         .into_iter()
         .filter_map(|(node, answer)| Some((node.name.as_str(), answer.ok()?)));
     if let Some(newest) = super::machines::newest_inventory(&Vec::from_iter(inventories)) {
         super::machines::update_inventory(&mut client, newest);
     }
-    if client.config().nodes != before.config().nodes {
-        answers = global.block_on(client.call_all(&GetNode {}, STATUS_WITHIN))?;
+    if client.config().nodes != initial_client.config().nodes {
+        answers = global.block_on(client.call_all(&GetNode {}, STATUS_TIMEOUT))?;
     }
     // If the nodes reject this administrator, report the rejection instead of reporting all nodes as down.
-    let refused = answers.iter().position(|(_, answer)| is_refused(answer));
-    if let Some(refused) = refused.filter(|_| answers.iter().all(|(_, answer)| answer.is_err())) {
-        answers.swap_remove(refused).1?;
+    let refusal_index = answers.iter().position(|(_, answer)| is_refused(answer));
+    if let Some(refusal_index) = refusal_index.filter(|_| answers.iter().all(|(_, answer)| answer.is_err())) {
+        answers.swap_remove(refusal_index).1?;
     }
     // Certificate verification failed with every node. The cluster may be healthy, but this tool cannot tell.
     if answers.iter().all(|(_, answer)| {
@@ -96,10 +96,10 @@ async fn wait_for_leader_transfers(client: &AdminClient, mut status: ClusterStat
         let mut states = group.replicas.iter().map(|replica| replica.state);
         group.leader.is_none() && !group.replicas.is_empty() && states.all(|state| state != ReplicaState::Down)
     };
-    let deadline = Instant::now() + HAND_OVER_WITHIN;
+    let deadline = Instant::now() + LEADER_TRANSFER_TIMEOUT;
     while status.groups.iter().any(is_transferring) && Instant::now() < deadline {
-        sleep(HAND_OVER_LOOK_EVERY).await;
-        status = gather(client).await;
+        sleep(LEADER_TRANSFER_POLL_INTERVAL).await;
+        status = fetch_status(client).await;
     }
     status
 }
@@ -109,8 +109,8 @@ fn is_refused<T>(answer: &Result<T, CallError>) -> bool {
 }
 
 /// Queries every node, and combines the replies into the cluster status.
-pub(crate) async fn gather(client: &AdminClient) -> ClusterStatus {
-    status_from_replies(client, client.call_all(&GetNode {}, STATUS_WITHIN).await)
+pub(crate) async fn fetch_status(client: &AdminClient) -> ClusterStatus {
+    status_from_replies(client, client.call_all(&GetNode {}, STATUS_TIMEOUT).await)
 }
 
 fn status_from_replies(
@@ -126,12 +126,12 @@ fn status_from_replies(
 }
 
 /// Checks that the report comes from the expected node. When nodes share a host, another node may answer on the expected port.
-fn verify_node_name(name: &str, at: &str, answer: Result<NodeReport, CallError>) -> Result<NodeReport, String> {
+fn verify_node_name(name: &str, address: &str, answer: Result<NodeReport, CallError>) -> Result<NodeReport, String> {
     match answer {
         Ok(report) if report.node == name => Ok(report),
-        Ok(report) => Err(format!("node {} answers at {at} in its place", report.node)),
-        Err(CallError::Unreachable { reason: what, .. }) => Err(format!("at {at} it {what}")),
-        Err(CallError::NoAnswer { detail, .. }) => Err(format!("no answer at {at}: {detail}")),
+        Ok(report) => Err(format!("node {} answers at {address} in its place", report.node)),
+        Err(CallError::Unreachable { reason: cause, .. }) => Err(format!("at {address} it {cause}")),
+        Err(CallError::NoAnswer { detail, .. }) => Err(format!("no answer at {address}: {detail}")),
         Err(error) => Err(error.to_string()),
     }
 }
@@ -162,9 +162,9 @@ fn show(status: &ClusterStatus) -> std::io::Result<()> {
         empty_text: "",
     })?;
     output::gap()?;
-    filter_table(&status.filters)?;
+    print_filter_table(&status.filters)?;
     let certificates = status.certificates.iter().map(certificate_line);
-    let sending = status
+    let problems = status
         .sending
         .iter()
         .chain(&status.screening)
@@ -175,13 +175,13 @@ fn show(status: &ClusterStatus) -> std::io::Result<()> {
         .into_iter()
         .chain(probations.map(|line| Tone::Warning.paint(&output::escaped(&line)).into_owned()))
         .chain(certificates)
-        .chain(sending)
+        .chain(problems)
         .chain(status.held.iter().map(held_line))
         .chain(undeliverable_line(status.undeliverable));
     lines.try_for_each(|line| output::line(&line))
 }
 
-fn filter_table(rows: &[FilterRow]) -> std::io::Result<()> {
+fn print_filter_table(rows: &[FilterRow]) -> std::io::Result<()> {
     if rows.is_empty() {
         return Ok(());
     }
@@ -231,12 +231,12 @@ fn undeliverable_line(UndeliverableMail { messages, bytes }: UndeliverableMail) 
 }
 
 fn certificate_line(row: &CertificateRow) -> String {
-    let has = match row.end_ms {
+    let validity = match row.end_ms {
         Some(end_ms) => format!("has one until {}", output::time(end_ms)),
         None => "has none".to_owned(),
     };
     let failure = row.failure.as_deref().unwrap_or_default();
-    let line = format!("certificate: {} {has}, and gets no new one: {failure}", row.name);
+    let line = format!("certificate: {} {validity}, and gets no new one: {failure}", row.name);
     Tone::Warning.paint(&output::escaped(&line)).into_owned()
 }
 
@@ -296,12 +296,12 @@ pub(crate) fn shelf_row(node: &str, shelf: &ShelfRow) -> [Cell; 5] {
         ShelfState::Suspect | ShelfState::Starting => Tone::Warning,
         _ => Tone::Bad,
     };
-    let shown = |bytes: Option<u64>| bytes.map_or_else(|| "?".to_owned(), output::bytes);
+    let format_size = |bytes: Option<u64>| bytes.map_or_else(|| "?".to_owned(), output::bytes);
     [
         format!("{node}/{}", shelf.name).into(),
         tone.cell(shelf.state.as_str()),
-        shown(shelf.free_bytes).into(),
-        shown(shelf.total_bytes).into(),
+        format_size(shelf.free_bytes).into(),
+        format_size(shelf.total_bytes).into(),
         Tone::Warning.cell(shelf.reason.clone().unwrap_or_default()),
     ]
 }
@@ -312,11 +312,11 @@ fn group_row(group: &GroupStatus) -> Vec<Cell> {
         number => number.to_string(),
     };
     let replicas = group.replicas.iter().map(|replica| {
-        let place = format!("{}/{}", replica.node, replica.shelf);
+        let shelf_name = format!("{}/{}", replica.node, replica.shelf);
         match replica.state {
-            ReplicaState::Leader | ReplicaState::Follower => place,
-            ReplicaState::Learner => format!("{place} (learner)"),
-            ReplicaState::Down => format!("{place} (down)"),
+            ReplicaState::Leader | ReplicaState::Follower => shelf_name,
+            ReplicaState::Learner => format!("{shelf_name} (learner)"),
+            ReplicaState::Down => format!("{shelf_name} (down)"),
         }
     });
     let replicas = replicas.collect::<Vec<_>>().join(" ");

@@ -9,7 +9,7 @@ use cluster_config::admin::{Trace as Call, TraceRow};
 use super::{Global, note};
 use crate::admin_client::AdminClient;
 use crate::exit::NEEDS_ATTENTION;
-use crate::limits::{ANSWER_WITHIN, TRACE_RECORDS, TRACE_RECORDS_MAX};
+use crate::limits::{REPLY_TIMEOUT, TRACE_RECORDS_DEFAULT, TRACE_RECORDS_MAX};
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Show what happened to a message, or to the mail from or to an address
@@ -25,7 +25,7 @@ pub(super) struct Trace {
     /// The id from the 250 reply to the sender, a Message-ID, or a part of an address
     what: String,
     /// How many of the newest lines to show
-    #[arg(long, value_name = "NUMBER", default_value_t = TRACE_RECORDS as u64,
+    #[arg(long, value_name = "NUMBER", default_value_t = TRACE_RECORDS_DEFAULT as u64,
           value_parser = RangedU64ValueParser::<u64>::new().range(1..=TRACE_RECORDS_MAX as u64))]
     limit: u64,
 }
@@ -37,7 +37,7 @@ pub(super) fn run(global: &Global, arguments: &Trace) -> anyhow::Result<ExitCode
         text: arguments.what.clone(),
         limit,
     };
-    let answers = global.block_on(client.call_all(&call, ANSWER_WITHIN))?;
+    let answers = global.block_on(client.call_all(&call, REPLY_TIMEOUT))?;
     let mut records = Vec::new();
     let mut unreachable = Vec::new();
     let mut partly_read = Vec::new();
@@ -96,13 +96,13 @@ fn row(record: &TraceRow) -> Vec<Cell> {
         record.id.clone().into(),
         format!("<{}>", record.sender).into(),
         format!("<{}>", record.recipient).into(),
-        outcome(record),
-        detail(record),
+        outcome_cell(record),
+        detail_cell(record),
         message_id.unwrap_or_default().into(),
     ]
 }
 
-fn detail(record: &TraceRow) -> Cell {
+fn detail_cell(record: &TraceRow) -> Cell {
     let detail = record.detail_by_name.as_deref().unwrap_or(&record.detail);
     match &record.screened {
         Some(screened) => format!("{detail} ({screened})").into(),
@@ -110,7 +110,7 @@ fn detail(record: &TraceRow) -> Cell {
     }
 }
 
-fn outcome(record: &TraceRow) -> Cell {
+fn outcome_cell(record: &TraceRow) -> Cell {
     match record.outcome.as_str() {
         "accepted" | "sent" => Tone::Good.cell(&record.outcome),
         _ => Tone::Warning.cell(&record.outcome),
@@ -140,7 +140,11 @@ fn format_by_message(records: &[TraceRow], width: usize) -> String {
         lines.push(wrap_fields("", &heading(&message[0]), width));
         for record in message {
             let to = format!("to <{}>", record.recipient);
-            lines.push(wrap_fields("  ", &[outcome(record), to.into(), detail(record)], width));
+            lines.push(wrap_fields(
+                "  ",
+                &[outcome_cell(record), to.into(), detail_cell(record)],
+                width,
+            ));
         }
     }
     lines.join("\n")
@@ -148,7 +152,7 @@ fn format_by_message(records: &[TraceRow], width: usize) -> String {
 
 /// Joins fields on a line. A field that does not fit starts a new line, so that the field can be copied whole.
 fn wrap_fields(indent: &str, cells: &[Cell], width: usize) -> String {
-    const CONTINUED: &str = "    ";
+    const CONTINUATION_INDENT: &str = "    ";
     let (mut text, mut column) = (String::new(), 0);
     for mut cell in cells.iter().cloned() {
         // Remote senders control some of these texts, and a terminal interprets control characters.
@@ -157,7 +161,7 @@ fn wrap_fields(indent: &str, cells: &[Cell], width: usize) -> String {
         let mut gap = if text.is_empty() { indent } else { "  " };
         if column > 0 && column + gap.len() + columns > width {
             text.push('\n');
-            (gap, column) = (CONTINUED, 0);
+            (gap, column) = (CONTINUATION_INDENT, 0);
         }
         text += gap;
         text += &cell.painted();
@@ -187,13 +191,13 @@ mod tests {
             detail_by_name: Some(format!("{name}@example.org INBOX uid 7")),
             screened: None,
         };
-        let shown = format_by_message(&[record("ann"), record("bob")], 100);
+        let formatted = format_by_message(&[record("ann"), record("bob")], 100);
         let lines = [
             "1970-01-01 00:00:00 UTC  n1  from <carol.miller@lists.example.net>",
             "    Message-ID <19700101.4711@mail.example.net>  id 0123456789abcdef0123456789abcdef",
             "  accepted  to <info@example.org>  ann@example.org INBOX uid 7",
             "  accepted  to <info@example.org>  bob@example.org INBOX uid 7",
         ];
-        assert_eq!(anstream::adapter::strip_str(&shown).to_string(), lines.join("\n"));
+        assert_eq!(anstream::adapter::strip_str(&formatted).to_string(), lines.join("\n"));
     }
 }

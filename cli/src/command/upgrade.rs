@@ -15,7 +15,7 @@ use super::{Global, block_on, check, note, status};
 use crate::admin_client::{AdminClient, CallError};
 use crate::exit::NEEDS_ATTENTION;
 use crate::levels::{LevelStatus, NextLevel, NodeLevel, Step};
-use crate::limits::{LOOK_EVERY, TAKEN_UP_WITHIN};
+use crate::limits::{LEVEL_ADOPTION_TIMEOUT, POLL_INTERVAL};
 use crate::output::{self, Cell, Rows, Tone};
 use crate::progress::Progress;
 
@@ -55,7 +55,7 @@ pub(super) fn run(global: &Global, upgrade: &Upgrade) -> anyhow::Result<ExitCode
     let client = AdminClient::new(global.cluster()?)?;
     match upgrade {
         Upgrade::Status => {
-            let (_, levels) = global.block_on(gather(&client))??;
+            let (_, levels) = global.block_on(fetch_level_status(&client))??;
             if global.json {
                 output::json(&levels)?;
             } else {
@@ -72,8 +72,8 @@ pub(super) fn run(global: &Global, upgrade: &Upgrade) -> anyhow::Result<ExitCode
 }
 
 /// Collects the status of the cluster and of its levels.
-async fn gather(client: &AdminClient) -> anyhow::Result<(ClusterStatus, LevelStatus)> {
-    let cluster = status::gather(client).await;
+async fn fetch_level_status(client: &AdminClient) -> anyhow::Result<(ClusterStatus, LevelStatus)> {
+    let cluster = status::fetch_status(client).await;
     let mut running = cluster.nodes.iter().filter(|node| node.version.is_some()).peekable();
     ensure!(
         running.peek().is_none() || running.any(|node| node.knows.is_some()),
@@ -86,13 +86,13 @@ async fn gather(client: &AdminClient) -> anyhow::Result<(ClusterStatus, LevelSta
         .iter()
         .zip(cluster.nodes.iter().map(|node| node.knows))
         .collect();
-    nodes.sort_by_key(|(_, knows)| Reverse(*knows));
+    nodes.sort_by_key(|(_, max_level)| Reverse(*max_level));
     let nodes = nodes.into_iter().map(|(node, _)| node);
     let mut directory = client.call_in_order(nodes, &GetUpgrade {}).await?;
     if directory.next.is_none() {
-        directory.next = NextLevelRow::of(Level(directory.allowed.level).next());
+        directory.next = NextLevelRow::for_level(Level(directory.allowed.level).next());
     }
-    let levels = LevelStatus::of(&cluster, directory);
+    let levels = LevelStatus::new(&cluster, directory);
     Ok((cluster, levels))
 }
 
@@ -112,9 +112,9 @@ fn show(levels: &LevelStatus) -> std::io::Result<()> {
         };
         return output::line(&tone.paint(&levels.summary_line()));
     }
-    let behind: Vec<String> = levels.groups_behind.iter().map(u32::to_string).collect();
-    let program = levels.program.clone().unwrap_or_default();
-    let facts = |kind, row| {
+    let lagging_groups: Vec<String> = levels.groups_behind.iter().map(u32::to_string).collect();
+    let min_release = levels.program.clone().unwrap_or_default();
+    let print_record = |kind, row| {
         output::rows(&Rows {
             kind: Some(kind),
             header: &[],
@@ -122,14 +122,18 @@ fn show(levels: &LevelStatus) -> std::io::Result<()> {
             empty_text: "",
         })
     };
-    facts(
+    print_record(
         "level",
-        vec![levels.level.to_string().into(), program.into(), behind.join(" ").into()],
+        vec![
+            levels.level.to_string().into(),
+            min_release.into(),
+            lagging_groups.join(" ").into(),
+        ],
     )?;
     levels
         .next
         .as_ref()
-        .map_or(Ok(()), |next| facts("next", next_row(next)))
+        .map_or(Ok(()), |next| print_record("next", next_row(next)))
 }
 
 fn node_row(node: &NodeLevel) -> Vec<Cell> {
@@ -138,7 +142,7 @@ fn node_row(node: &NodeLevel) -> Vec<Cell> {
         node.name.as_str().into(),
         status::state_cell(node.state),
         or_none(node.version.clone()).into(),
-        or_none(node.knows.map(|knows| knows.to_string())).into(),
+        or_none(node.knows.map(|max_level| max_level.to_string())).into(),
     ]
 }
 
@@ -154,9 +158,9 @@ fn next_row(next: &NextLevel) -> Vec<Cell> {
 fn finish(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
     let progress = global.progress();
     let mut has_started = false;
-    let finished = block_on(&progress, raise_all(client, &progress, &mut has_started))?;
+    let result = block_on(&progress, raise_to_highest_level(client, &progress, &mut has_started))?;
     drop(progress);
-    let levels = match finished {
+    let levels = match result {
         Ok(levels) => levels,
         // Exit status 1 would claim that nothing changed.
         Err(error) if has_started && !is_uncertain(&error) => {
@@ -168,7 +172,9 @@ fn finish(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
     global.report_done(&levels.summary_line(), &levels)?;
     let all_adopted = levels.groups_behind.is_empty();
     if !all_adopted {
-        note("each group adopts the level automatically once it has a leader: holdfast upgrade status shows the progress");
+        note(
+            "each group adopts the level automatically once it has a leader: holdfast upgrade status shows the progress",
+        );
     }
     Ok(if all_adopted {
         ExitCode::SUCCESS
@@ -183,10 +189,14 @@ fn is_uncertain(error: &anyhow::Error) -> bool {
 
 /// Raises the level step by step, each time after all groups have adopted the previous level. Sets `has_started` if any level was
 /// allowed.
-async fn raise_all(client: &AdminClient, progress: &Progress, has_started: &mut bool) -> anyhow::Result<LevelStatus> {
+async fn raise_to_highest_level(
+    client: &AdminClient,
+    progress: &Progress,
+    has_started: &mut bool,
+) -> anyhow::Result<LevelStatus> {
     loop {
-        let (cluster, levels) = gather(client).await?;
-        match levels.step(cluster.is_healthy()) {
+        let (cluster, levels) = fetch_level_status(client).await?;
+        match levels.next_step(cluster.is_healthy()) {
             Step::Done => return Ok(levels),
             Step::Wait => {
                 let levels = wait_for_adoption(client, progress).await?;
@@ -198,7 +208,7 @@ async fn raise_all(client: &AdminClient, progress: &Progress, has_started: &mut 
             Step::Blocked(_) if *has_started && levels.is_waiting() => return Ok(levels),
             Step::Blocked(reason) => bail!("not raised: {reason}"),
             Step::Raise(next) => {
-                compare_all(client, progress, &cluster).await?;
+                compare_all_replicas(client, progress, &cluster).await?;
                 progress.suspend(|| {
                     note(&format!(
                         "bringing level {}. {}",
@@ -206,8 +216,8 @@ async fn raise_all(client: &AdminClient, progress: &Progress, has_started: &mut 
                         next.irreversibility_warning()
                     ))
                 });
-                let raised = client.call_any(&RaiseLevel { to: next.level }).await;
-                raised.map_err(|error| match error.is_uncertain() {
+                let raise_result = client.call_any(&RaiseLevel { to: next.level }).await;
+                raise_result.map_err(|error| match error.is_uncertain() {
                     true => anyhow!(error),
                     false => anyhow!(error).context("not raised"),
                 })?;
@@ -218,28 +228,32 @@ async fn raise_all(client: &AdminClient, progress: &Progress, has_started: &mut 
 }
 
 /// Fails unless all replicas of every group are reachable and identical.
-async fn compare_all(client: &AdminClient, progress: &Progress, cluster: &ClusterStatus) -> anyhow::Result<()> {
+async fn compare_all_replicas(
+    client: &AdminClient,
+    progress: &Progress,
+    cluster: &ClusterStatus,
+) -> anyhow::Result<()> {
     for (done, group) in cluster.groups.iter().map(|group| group.group).enumerate() {
         progress.set_count(
             &format!("comparing the replicas of group {group}"),
             done,
             cluster.groups.len(),
         );
-        let compared = check::compare(client, group).await;
-        let compared =
-            compared.with_context(|| format!("not raised: the replicas of group {group} cannot be compared"))?;
-        for finding in &compared.findings {
+        let comparison = check::compare_replicas(client, group).await;
+        let comparison =
+            comparison.with_context(|| format!("not raised: the replicas of group {group} cannot be compared"))?;
+        for finding in &comparison.findings {
             progress.suspend(|| note(&format!("group {group}: {finding}")));
         }
         ensure!(
-            compared.findings.is_empty(),
+            comparison.findings.is_empty(),
             "not raised: the replicas of group {group} differ: holdfast check"
         );
         ensure!(
-            compared.copies == compared.copies_of,
+            comparison.copies == comparison.copies_of,
             "not raised: only {} of {} replicas of group {group} could be compared: holdfast status",
-            compared.copies,
-            compared.copies_of
+            comparison.copies,
+            comparison.copies_of
         );
     }
     Ok(())
@@ -247,20 +261,20 @@ async fn compare_all(client: &AdminClient, progress: &Progress, cluster: &Cluste
 
 /// Waits until every group has adopted the allowed level, or until the timeout.
 async fn wait_for_adoption(client: &AdminClient, progress: &Progress) -> anyhow::Result<LevelStatus> {
-    let deadline = Instant::now() + TAKEN_UP_WITHIN;
+    let deadline = Instant::now() + LEVEL_ADOPTION_TIMEOUT;
     loop {
-        let is_late = Instant::now() >= deadline;
-        match gather(client).await {
-            Ok((_, levels)) if levels.groups_behind.is_empty() || is_late => return Ok(levels),
+        let is_timed_out = Instant::now() >= deadline;
+        match fetch_level_status(client).await {
+            Ok((_, levels)) if levels.groups_behind.is_empty() || is_timed_out => return Ok(levels),
             Ok((cluster, levels)) => {
-                let all = cluster.groups.len();
-                let done = all.saturating_sub(levels.groups_behind.len());
-                progress.set_count(&format!("groups are adopting level {}", levels.level), done, all);
+                let total = cluster.groups.len();
+                let adopted = total.saturating_sub(levels.groups_behind.len());
+                progress.set_count(&format!("groups are adopting level {}", levels.level), adopted, total);
             }
-            Err(error) if is_late => return Err(error),
+            Err(error) if is_timed_out => return Err(error),
             // Calls can fail during a leader change; retry.
             Err(_) => {}
         }
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     }
 }

@@ -9,7 +9,7 @@ use tokio::time::{Instant, sleep};
 
 use crate::admin_client::{AdminClient, CallError};
 use crate::command::{account, domain};
-use crate::limits::{DEMO_ACCOUNTS_AT_ONCE, DEMO_LOOK_EVERY, DEMO_READY_WITHIN};
+use crate::limits::{DEMO_ACCOUNT_CONCURRENCY, DEMO_POLL_INTERVAL, DEMO_READY_TIMEOUT};
 use crate::progress::Progress;
 
 /// The domain of a demo (RFC 2606 reserves its top-level domain).
@@ -24,7 +24,7 @@ pub(crate) fn address(number: u32) -> String {
 
 /// Returns once the domain and the first `count` accounts exist. Retries after a failure, since every step is idempotent.
 pub(crate) async fn provision(client: &AdminClient, count: u32, progress: &Progress) -> anyhow::Result<()> {
-    let deadline = Instant::now() + DEMO_READY_WITHIN;
+    let deadline = Instant::now() + DEMO_READY_TIMEOUT;
     loop {
         let error = match try_provision(client, count, progress).await {
             Ok(()) => return Ok(()),
@@ -33,16 +33,16 @@ pub(crate) async fn provision(client: &AdminClient, count: u32, progress: &Progr
         if Instant::now() >= deadline {
             bail!("{error}");
         }
-        sleep(DEMO_LOOK_EVERY).await;
+        sleep(DEMO_POLL_INTERVAL).await;
     }
 }
 
 async fn try_provision(client: &AdminClient, count: u32, progress: &Progress) -> anyhow::Result<()> {
-    if domain::all(client).await?.iter().all(|row| row.domain != DOMAIN) {
+    if domain::fetch_all(client).await?.iter().all(|row| row.domain != DOMAIN) {
         let domain = DOMAIN.to_owned();
         client.call_any(&AddDomain { domain, alias_of: None }).await?;
     }
-    let existing = account::all(client)
+    let existing = account::fetch_all(client)
         .await?
         .into_iter()
         .filter(|row| row.state != "creating");
@@ -50,10 +50,10 @@ async fn try_provision(client: &AdminClient, count: u32, progress: &Progress) ->
     let missing = (1..=count).map(address).filter(|address| !existing.contains(address));
     let mut creations = stream::iter(missing)
         .map(|address| create_account(client, address))
-        .buffer_unordered(DEMO_ACCOUNTS_AT_ONCE);
+        .buffer_unordered(DEMO_ACCOUNT_CONCURRENCY);
     let mut done = existing.len();
-    while let Some(made) = creations.next().await {
-        made?;
+    while let Some(result) = creations.next().await {
+        result?;
         done += 1;
         progress.set_count("creating accounts", done, count as usize);
     }

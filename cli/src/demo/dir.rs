@@ -51,8 +51,8 @@ impl DemoDir {
             fs::set_permissions(&dir, Permissions::from_mode(0o700))
                 .with_context(|| format!("restrict access to {}", dir.display()))?;
         } else {
-            let made = DirBuilder::new().recursive(true).mode(0o700).create(&dir);
-            made.with_context(|| format!("make {}", dir.display()))?;
+            let result = DirBuilder::new().recursive(true).mode(0o700).create(&dir);
+            result.with_context(|| format!("make {}", dir.display()))?;
         }
         let path = dir.join(LOCK_FILE);
         let file = OpenOptions::new()
@@ -82,11 +82,14 @@ impl DemoDir {
         &self,
         shape: &ShapeOptions,
         relay: Option<&Relay>,
-        screens: bool,
+        has_screening: bool,
     ) -> anyhow::Result<ClusterConfig> {
         let file = self.dir.join(CLUSTER_FILE);
         let with_options = |text: &str, base_port| {
-            with_screening(&with_relay(text, relay), screens.then(|| resolver::address(base_port)))
+            with_screening(
+                &with_relay(text, relay),
+                has_screening.then(|| resolver::address(base_port)),
+            )
         };
         if file.exists() {
             let config = ClusterConfig::load(&file)?;
@@ -96,9 +99,9 @@ impl DemoDir {
                     self.dir.display()
                 );
             }
-            let old = fs::read_to_string(&file).with_context(|| format!("read {}", file.display()))?;
-            let text = with_options(&old, base_port(&config).unwrap_or(shape.or_default().base_port));
-            if text == old {
+            let old_text = fs::read_to_string(&file).with_context(|| format!("read {}", file.display()))?;
+            let text = with_options(&old_text, base_port(&config).unwrap_or(shape.or_default().base_port));
+            if text == old_text {
                 return Ok(config);
             }
             let config = ClusterConfig::parse(&file, &text)?;
@@ -113,11 +116,11 @@ impl DemoDir {
     }
 
     fn write(&self, file: &Path, text: &str) -> anyhow::Result<()> {
-        let new = self.dir.join("cluster.toml.new");
+        let temporary_path = self.dir.join("cluster.toml.new");
         let write = || {
-            let mut out = File::create(&new)?;
+            let mut out = File::create(&temporary_path)?;
             out.write_all(text.as_bytes())?;
-            fs::rename(&new, file)
+            fs::rename(&temporary_path, file)
         };
         write().with_context(|| format!("write {}", file.display()))
     }
@@ -132,11 +135,11 @@ impl DemoDir {
             return Ok(None);
         }
         let bundles = self.dir.join("bundles");
-        let places = NodeLocations {
+        let locations = NodeLocations {
             local_nodes: &[],
             bundles: &bundles,
         };
-        let (bootstrap, is_key_new) = prepare(places)?;
+        let (bootstrap, is_key_new) = prepare(locations)?;
         let recovery_key = is_key_new.then(|| bootstrap.recovery_key().to_string());
         bootstrap.write().context("the cluster was not created")?;
         Ok(recovery_key)
@@ -148,11 +151,11 @@ fn find_port_in_use(config: &ClusterConfig) -> Option<String> {
     let listeners = config
         .nodes
         .iter()
-        .flat_map(|node| node.listeners.iter().map(move |at| (node, at)));
-    let places =
-        listeners.flat_map(|(node, (listener, at))| at.bind.iter().map(move |ip| (node, listener, *ip, at.port)));
-    places.into_iter().find_map(|(node, listener, ip, port)| {
-        let bound = [Transport::Tcp, Transport::Udp]
+        .flat_map(|node| node.listeners.iter().map(move |binding| (node, binding)));
+    let endpoints = listeners
+        .flat_map(|(node, (listener, binding))| binding.bind.iter().map(move |ip| (node, listener, *ip, binding.port)));
+    endpoints.into_iter().find_map(|(node, listener, ip, port)| {
+        let bind_result = [Transport::Tcp, Transport::Udp]
             .into_iter()
             .try_for_each(|transport| match transport {
                 _ if !listener.uses(transport) => Ok(()),
@@ -160,7 +163,7 @@ fn find_port_in_use(config: &ClusterConfig) -> Option<String> {
                 Transport::Udp => UdpSocket::bind((ip, port)).map(drop),
             });
         let (name, node) = (listener.name(), &node.name);
-        bound
+        bind_result
             .err()
             .map(|error| format!("port {port}, for {name} of {node}, cannot be bound: {error}"))
     })
@@ -209,7 +212,7 @@ mod tests {
     };
 
     /// Returns a base port at which the ports of five nodes appear to be free. Each test gets a different base port.
-    fn free_base() -> u16 {
+    fn free_base_port() -> u16 {
         static NEXT_INDEX: AtomicU16 = AtomicU16::new(0);
         let is_free = |base: &u16| {
             let shape = ShapeOptions {
@@ -221,46 +224,46 @@ mod tests {
             find_port_in_use(&ClusterConfig::parse(Path::new("/d/cluster.toml"), &text).unwrap()).is_none()
         };
         // Ports repeat every thousand, so a smaller step keeps two demos apart.
-        let from = NEXT_INDEX.fetch_add(1, Ordering::Relaxed) * 7 + u16::try_from(std::process::id() % 700).unwrap();
-        let mut bases = (1_100 + from..58_000).step_by(1_009);
+        let offset = NEXT_INDEX.fetch_add(1, Ordering::Relaxed) * 7 + u16::try_from(std::process::id() % 700).unwrap();
+        let mut bases = (1_100 + offset..58_000).step_by(1_009);
         bases.find(is_free).expect("five thousand free ports")
     }
 
     #[test]
     fn new_demo_is_not_created_if_a_port_is_in_use() {
         let dir = tempfile::tempdir().unwrap();
-        let place = DemoDir::lock(dir.path()).unwrap();
-        let base = free_base();
+        let demo_dir = DemoDir::lock(dir.path()).unwrap();
+        let base = free_base_port();
         let holder = TcpListener::bind(("127.0.0.1", base + 2_143)).unwrap();
         let shape = ShapeOptions {
             base_port: Some(base),
             ..NO_OPTIONS
         };
-        let error = place.cluster(&shape, None, false).unwrap_err().to_string();
-        let named = format!("port {}, for imap of n2", base + 2_143);
-        assert!(error.contains(&named) && error.contains("--base-port"), "{error}");
+        let error = demo_dir.cluster(&shape, None, false).unwrap_err().to_string();
+        let expected = format!("port {}, for imap of n2", base + 2_143);
+        assert!(error.contains(&expected) && error.contains("--base-port"), "{error}");
         drop(holder);
-        assert!(place.cluster(&shape, None, false).is_ok());
+        assert!(demo_dir.cluster(&shape, None, false).is_ok());
     }
 
     #[test]
     fn existing_demo_rejects_different_size_options() {
         let dir = tempfile::tempdir().unwrap();
-        let place = DemoDir::lock(dir.path()).unwrap();
-        let base = free_base();
-        let five = ShapeOptions {
+        let demo_dir = DemoDir::lock(dir.path()).unwrap();
+        let base = free_base_port();
+        let five_nodes = ShapeOptions {
             nodes: Some(5),
             base_port: Some(base),
             ..NO_OPTIONS
         };
-        assert_eq!(place.cluster(&five, None, false).unwrap().nodes.len(), 5);
-        assert_eq!(place.cluster(&NO_OPTIONS, None, false).unwrap().nodes.len(), 5);
-        assert!(place.cluster(&five, None, false).is_ok());
+        assert_eq!(demo_dir.cluster(&five_nodes, None, false).unwrap().nodes.len(), 5);
+        assert_eq!(demo_dir.cluster(&NO_OPTIONS, None, false).unwrap().nodes.len(), 5);
+        assert!(demo_dir.cluster(&five_nodes, None, false).is_ok());
         let other = ShapeOptions {
             base_port: Some(base + 1),
             ..NO_OPTIONS
         };
-        let error = place.cluster(&other, None, false).unwrap_err().to_string();
+        let error = demo_dir.cluster(&other, None, false).unwrap_err().to_string();
         assert!(error.contains(&format!("has base port {base}")), "{error}");
     }
 
@@ -277,22 +280,23 @@ mod tests {
     #[test]
     fn demo_directory_is_locked_exclusively() {
         let dir = tempfile::tempdir().unwrap();
-        let _place = DemoDir::lock(dir.path()).unwrap();
+        let _demo_dir = DemoDir::lock(dir.path()).unwrap();
         assert!(DemoDir::lock(dir.path()).is_err());
     }
 
     #[test]
     fn demo_cluster_is_bootstrapped_only_once() {
         let dir = tempfile::tempdir().unwrap();
-        let place = DemoDir::lock(dir.path()).unwrap();
+        let demo_dir = DemoDir::lock(dir.path()).unwrap();
         let shape = ShapeOptions {
-            base_port: Some(free_base()),
+            base_port: Some(free_base_port()),
             ..NO_OPTIONS
         };
-        let config = place.cluster(&shape, None, false).unwrap();
+        let config = demo_dir.cluster(&shape, None, false).unwrap();
         let now = std::time::SystemTime::now();
-        let prepare = |places: NodeLocations<'_>| Ok((crate::bootstrap::prepare(&config, places, None, now)?, true));
-        assert!(place.bootstrap(&config, prepare).unwrap().is_some());
-        assert!(place.bootstrap(&config, prepare).unwrap().is_none());
+        let prepare =
+            |locations: NodeLocations<'_>| Ok((crate::bootstrap::prepare(&config, locations, None, now)?, true));
+        assert!(demo_dir.bootstrap(&config, prepare).unwrap().is_some());
+        assert!(demo_dir.bootstrap(&config, prepare).unwrap().is_none());
     }
 }

@@ -19,7 +19,7 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use tokio::time::{Instant, sleep};
 
-use crate::limits::{DEMO_LOG_LINES, DEMO_LOOK_EVERY, DEMO_STOP_WITHIN};
+use crate::limits::{DEMO_LOG_LINES, DEMO_POLL_INTERVAL, DEMO_STOP_TIMEOUT};
 
 const LOG_FILE: &str = "log";
 /// The file name of the node binary, which is installed next to this binary.
@@ -49,12 +49,16 @@ impl Programs {
 
     /// The command that starts a node, to be pasted into a shell.
     pub(crate) fn start_command(&self, config: &ClusterConfig, node: &str) -> String {
-        format!("{} --config {} --node {node}", quoted(&self.node), quoted(&config.file))
+        format!(
+            "{} --config {} --node {node}",
+            shell_quote(&self.node),
+            shell_quote(&config.file)
+        )
     }
 }
 
 /// Quotes a path for a shell.
-pub(crate) fn quoted(path: &Path) -> String {
+pub(crate) fn shell_quote(path: &Path) -> String {
     let text = path.display().to_string();
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"/._-+,:@%".contains(&byte);
     if !text.is_empty() && text.bytes().all(is_plain) {
@@ -103,21 +107,21 @@ impl Nodes {
 
     /// Initializes the shelves of every node that has none yet.
     pub(crate) async fn init_shelves(&self) -> anyhow::Result<()> {
-        let without = self
+        let uninitialized = self
             .config
             .nodes
             .iter()
             .filter(|node| !node.state_dir.join(SHELVES_CREATED_FILE).exists());
-        let making = without.map(|node| async move {
+        let initializations = uninitialized.map(|node| async move {
             let mut command = self.command(node)?;
             command.arg("--init-shelves");
-            let ended = tokio::process::Command::from(command).status().await?;
-            if !ended.success() {
-                bail!("node {} failed to create its shelves:\n{}", node.name, last_lines(node));
+            let exit_status = tokio::process::Command::from(command).status().await?;
+            if !exit_status.success() {
+                bail!("node {} failed to create its shelves:\n{}", node.name, log_tail(node));
             }
             Ok(())
         });
-        try_join_all(making).await.map(drop)
+        try_join_all(initializations).await.map(drop)
     }
 
     /// Starts every node that is not running.
@@ -138,7 +142,7 @@ impl Nodes {
         for (number, child) in &mut self.children {
             if child.try_wait()?.is_some() {
                 let node = &self.config.nodes[*number];
-                bail!("node {} did not start:\n{}", node.name, last_lines(node));
+                bail!("node {} did not start:\n{}", node.name, log_tail(node));
             }
         }
         Ok(())
@@ -152,7 +156,7 @@ impl Nodes {
 
     /// Stops every running node, whoever started it, and waits for all nodes to exit.
     pub(crate) async fn stop(&mut self) -> anyhow::Result<()> {
-        let deadline = Instant::now() + DEMO_STOP_WITHIN;
+        let deadline = Instant::now() + DEMO_STOP_TIMEOUT;
         let mut signalled = vec![false; self.config.nodes.len()];
         loop {
             self.reap();
@@ -164,7 +168,7 @@ impl Nodes {
                 running.push(node.name.as_str());
                 // A node that has just started may not have written its pid yet.
                 if !signalled[number]
-                    && let Some(pid) = pid(node)
+                    && let Some(pid) = read_pid(node)
                 {
                     signalled[number] = kill(pid, Signal::SIGTERM).is_ok();
                 }
@@ -175,12 +179,12 @@ impl Nodes {
             if Instant::now() >= deadline {
                 bail!("these nodes did not stop: {}", running.join(", "));
             }
-            sleep(DEMO_LOOK_EVERY).await;
+            sleep(DEMO_POLL_INTERVAL).await;
         }
     }
 }
 
-fn pid(node: &NodeConfig) -> Option<Pid> {
+fn read_pid(node: &NodeConfig) -> Option<Pid> {
     let text = fs::read_to_string(node.state_dir.join(PID_FILE)).ok()?;
     let pid: i32 = text.trim().parse().ok()?;
     (pid > 1).then(|| Pid::from_raw(pid))
@@ -202,7 +206,7 @@ fn is_running(node: &NodeConfig) -> anyhow::Result<bool> {
 }
 
 /// The end of a node's log.
-fn last_lines(node: &NodeConfig) -> String {
+fn log_tail(node: &NodeConfig) -> String {
     let path = node.state_dir.join(LOG_FILE);
     let text = fs::read(&path).unwrap_or_default();
     let text = String::from_utf8_lossy(&text);
@@ -217,8 +221,8 @@ mod tests {
 
     #[test]
     fn paths_are_quoted_where_a_shell_would_split_them() {
-        assert_eq!(quoted(Path::new("/srv/demo-1/n1")), "/srv/demo-1/n1");
-        assert_eq!(quoted(Path::new("/srv/my demo")), "'/srv/my demo'");
-        assert_eq!(quoted(Path::new("/srv/ann's")), r"'/srv/ann'\''s'");
+        assert_eq!(shell_quote(Path::new("/srv/demo-1/n1")), "/srv/demo-1/n1");
+        assert_eq!(shell_quote(Path::new("/srv/my demo")), "'/srv/my demo'");
+        assert_eq!(shell_quote(Path::new("/srv/ann's")), r"'/srv/ann'\''s'");
     }
 }

@@ -15,7 +15,7 @@ use crate::admin_client::AdminClient;
 use crate::command::status;
 use crate::dns::Data;
 use crate::dns::resolver::{Dns, Network, Via};
-use crate::limits::{DEMO_GREET_WITHIN, DEMO_LOOK_EVERY, DEMO_READY_WITHIN};
+use crate::limits::{DEMO_GREETING_TIMEOUT, DEMO_POLL_INTERVAL, DEMO_READY_TIMEOUT};
 use crate::progress::Progress;
 
 /// Returns the cluster status once the cluster is ready.
@@ -24,10 +24,10 @@ pub(crate) async fn wait(
     client: &AdminClient,
     progress: &Progress,
 ) -> anyhow::Result<ClusterStatus> {
-    let deadline = Instant::now() + DEMO_READY_WITHIN;
+    let deadline = Instant::now() + DEMO_READY_TIMEOUT;
     loop {
         nodes.ensure_alive()?;
-        let status = status::gather(client).await;
+        let status = status::fetch_status(client).await;
         progress.set_message(progress_text(&status));
         let missing = match status.all_groups_have_leader() {
             false => Some("some groups have no leader".to_owned()),
@@ -38,33 +38,33 @@ pub(crate) async fn wait(
         match missing {
             None => return Ok(status),
             Some(missing) if Instant::now() >= deadline => {
-                bail!("not ready after {} s: {missing}", DEMO_READY_WITHIN.as_secs())
+                bail!("not ready after {} s: {missing}", DEMO_READY_TIMEOUT.as_secs())
             }
-            Some(_) => sleep(DEMO_LOOK_EVERY).await,
+            Some(_) => sleep(DEMO_POLL_INTERVAL).await,
         }
     }
 }
 
 fn progress_text(status: &ClusterStatus) -> String {
-    let up = status.nodes.iter().filter(|node| node.state != NodeState::Down).count();
-    let led = status.groups.iter().filter(|group| group.leader.is_some()).count();
+    let up_count = status.nodes.iter().filter(|node| node.state != NodeState::Down).count();
+    let led_count = status.groups.iter().filter(|group| group.leader.is_some()).count();
     let (nodes, groups) = (status.nodes.len(), status.groups.len());
-    format!("{up} of {nodes} nodes answer, {led} of {groups} groups have a leader")
+    format!("{up_count} of {nodes} nodes answer, {led_count} of {groups} groups have a leader")
 }
 
 /// A listener of any node that does not answer, if there is one.
 async fn unresponsive_listener(config: &ClusterConfig) -> Option<String> {
-    let all = config.nodes.iter().flat_map(|node| {
+    let probes = config.nodes.iter().flat_map(|node| {
         let over_tcp = node
             .listeners
             .iter()
             .filter(|(listener, _)| listener.uses(Transport::Tcp));
-        over_tcp.map(move |(listener, at)| async move {
-            let silent = !is_responding(*listener, at).await;
-            silent.then(|| format!("the {} listener of {} does not respond", listener.name(), node.name))
+        over_tcp.map(move |(listener, binding)| async move {
+            let is_unresponsive = !is_responding(*listener, binding).await;
+            is_unresponsive.then(|| format!("the {} listener of {} does not respond", listener.name(), node.name))
         })
     });
-    join_all(all).await.into_iter().flatten().next()
+    join_all(probes).await.into_iter().flatten().next()
 }
 
 /// Describes a node whose DNS zone does not list all nodes yet, if there is one.
@@ -77,11 +77,11 @@ async fn incomplete_zone(client: &AdminClient) -> Option<String> {
         .nodes
         .iter()
         .filter_map(|node| Some((node, node.listeners.get(&Listener::Dns)?)));
-    for (node, at) in servers.clone() {
-        let dns = Network::new(Some((*at.bind.first()?, at.port).into())).ok()?;
+    for (node, binding) in servers.clone() {
+        let dns = Network::new(Some((*binding.bind.first()?, binding.port).into())).ok()?;
         let answer = dns.query(Via::Resolver, zone.as_str(), RecordType::NS).await;
-        let named = answer.iter().flatten().filter(|(_, data)| matches!(data, Data::Ns(_)));
-        if named.count() < servers.clone().count() {
+        let ns_records = answer.iter().flatten().filter(|(_, data)| matches!(data, Data::Ns(_)));
+        if ns_records.count() < servers.clone().count() {
             return Some(format!("the zone of {} lacks some nodes", node.name));
         }
     }
@@ -89,22 +89,24 @@ async fn incomplete_zone(client: &AdminClient) -> Option<String> {
 }
 
 /// Whether a listener accepts a connection and, if its protocol has one, sends a greeting.
-async fn is_responding(listener: Listener, at: &ListenerBinding) -> bool {
-    let greets = match listener {
+async fn is_responding(listener: Listener, binding: &ListenerBinding) -> bool {
+    let sends_greeting = match listener {
         Listener::Smtp | Listener::Lmtp | Listener::Submission | Listener::Imap | Listener::Pop3 => true,
         Listener::Submissions | Listener::Imaps | Listener::Pop3s => false,
         Listener::Http | Listener::Https => false,
         Listener::Dns | Listener::Quic | Listener::Admin | Listener::Metrics => false,
     };
-    let Some(address) = at.bind.first() else { return true };
-    let greeted = async {
-        let mut stream = TcpStream::connect((*address, at.port)).await?;
-        match greets {
+    let Some(address) = binding.bind.first() else {
+        return true;
+    };
+    let probe = async {
+        let mut stream = TcpStream::connect((*address, binding.port)).await?;
+        match sends_greeting {
             true => stream.read_u8().await.map(drop),
             false => Ok(()),
         }
     };
-    timeout(DEMO_GREET_WITHIN, greeted)
+    timeout(DEMO_GREETING_TIMEOUT, probe)
         .await
-        .is_ok_and(|greeted| greeted.is_ok())
+        .is_ok_and(|probe| probe.is_ok())
 }

@@ -9,7 +9,7 @@ use tokio::time::{Instant, sleep};
 
 use super::accounts::DOMAIN;
 use crate::admin_client::AdminClient;
-use crate::limits::{DEMO_LOOK_EVERY, DEMO_READY_WITHIN};
+use crate::limits::{DEMO_POLL_INTERVAL, DEMO_READY_TIMEOUT};
 use crate::progress::Progress;
 
 /// Returns the lines to show, after waiting for a DKIM key if one is needed.
@@ -20,7 +20,7 @@ pub(crate) async fn wait(client: &AdminClient, progress: &Progress) -> anyhow::R
             "no mail leaves for other sites; with --relay HOST:PORT it goes there".to_owned(),
         ]);
     };
-    if client.call_any(&GetUpgrade {}).await?.allowed.level < Level::MAIL_OUT.0 {
+    if client.call_any(&GetUpgrade {}).await?.allowed.level < Level::OUTBOUND_MAIL.0 {
         return Ok(vec![
             "no mail leaves for other sites before holdfast upgrade finish: an older release created this demo"
                 .to_owned(),
@@ -35,13 +35,13 @@ pub(crate) async fn wait(client: &AdminClient, progress: &Progress) -> anyhow::R
         return Ok(vec![route_line]);
     }
     progress.set_message("generating DKIM keys");
-    let deadline = Instant::now() + DEMO_READY_WITHIN;
+    let deadline = Instant::now() + DEMO_READY_TIMEOUT;
     loop {
         let report = client.call_any(&GetDkim {}).await.ok();
         match report.and_then(|report| key_line(config, &report)) {
             Some(key) => return Ok(vec![route_line, key]),
             None if Instant::now() >= deadline => bail!("no DKIM key signs for {DOMAIN}: see holdfast dkim show"),
-            None => sleep(DEMO_LOOK_EVERY).await,
+            None => sleep(DEMO_POLL_INTERVAL).await,
         }
     }
 }
@@ -56,9 +56,9 @@ fn key_line(config: &ClusterConfig, report: &DkimReport) -> Option<String> {
         .first()?;
     let name = dkim_name(selector, config.service.zone.as_ref()?);
     let mut servers = config.nodes.iter();
-    let (node, at) = servers.find_map(|node| Some((node, node.listeners.get(&Listener::Dns)?)))?;
+    let (node, binding) = servers.find_map(|node| Some((node, node.listeners.get(&Listener::Dns)?)))?;
     Some(format!(
         "  signed by DKIM: dig -p {} @{} {name} TXT",
-        at.port, node.host
+        binding.port, node.host
     ))
 }

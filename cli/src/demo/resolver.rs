@@ -39,18 +39,18 @@ pub(crate) async fn start(config: &ClusterConfig, records: Vec<(String, RData)>)
 fn response(records: &[(String, RData)], request: &[u8]) -> Option<Vec<u8>> {
     let request = Message::from_vec(request).ok();
     let mut message = request
-        .filter(|it| it.message_type == MessageType::Query)?
+        .filter(|parsed| parsed.message_type == MessageType::Query)?
         .into_response();
     let query = message.queries.first()?.clone();
     let name = query.name().to_lowercase().to_ascii();
-    let found = Vec::from_iter(records.iter().filter(|(owner, _)| *owner == name).map(|(_, data)| data));
+    let name_records = Vec::from_iter(records.iter().filter(|(owner, _)| *owner == name).map(|(_, data)| data));
     message.metadata.recursion_available = true;
-    if found.is_empty() {
+    if name_records.is_empty() {
         message.metadata.response_code = ResponseCode::NXDomain;
     }
-    let wanted = found
+    let matching = name_records
         .into_iter()
         .filter(|data| data.record_type() == query.query_type());
-    message.add_answers(wanted.map(|data| Record::from_rdata(query.name().clone(), 0, data.clone())));
+    message.add_answers(matching.map(|data| Record::from_rdata(query.name().clone(), 0, data.clone())));
     message.to_vec().ok()
 }

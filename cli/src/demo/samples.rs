@@ -11,19 +11,19 @@ use hickory_resolver::proto::rr::rdata::{PTR, TXT};
 use hickory_resolver::proto::rr::{Name, RData};
 
 use super::accounts::address;
-use super::processes::quoted;
+use super::processes::shell_quote;
 
 /// The host name of 127.0.0.1.
 const HOST: &str = "out.friend.test";
-const REJECT: &str = "v=DMARC1; p=reject";
+const DMARC_REJECT: &str = "v=DMARC1; p=reject";
 /// An SPF record that allows only a host other than this machine.
 const SPF_OTHER_HOST: &str = "v=spf1 ip4:192.0.2.1 -all";
 /// The public key for the signature below. Nobody has the private key.
-const KEY: &str = "v=DKIM1; k=ed25519; p=8YyJNdEitKxeaIr+rbPD7QlKFiFt8xWpv8sNX6AFW6I=";
+const DKIM_KEY_RECORD: &str = "v=DKIM1; k=ed25519; p=8YyJNdEitKxeaIr+rbPD7QlKFiFt8xWpv8sNX6AFW6I=";
 
 struct Sample {
     /// The expected verdict, and why.
-    about: &'static str,
+    description: &'static str,
     file: &'static str,
     client: &'static str,
     sender: &'static str,
@@ -32,14 +32,14 @@ struct Sample {
 
 const SAMPLES: [Sample; 4] = [
     Sample {
-        about: "INBOX, since SPF allows this host",
+        description: "INBOX, since SPF allows this host",
         file: "genuine.eml",
         client: "127.0.0.1",
         sender: "ann@friend.test",
         message: "From: ann@friend.test\r\nSubject: allowed by SPF\r\n\r\nIt comes from the host of its domain.\r\n",
     },
     Sample {
-        about: "INBOX, since DKIM passes although SPF fails; Junk once you edit the file",
+        description: "INBOX, since DKIM passes although SPF fails; Junk once you edit the file",
         file: "signed.eml",
         client: "127.0.0.1",
         sender: "news@paper.test",
@@ -51,14 +51,14 @@ const SAMPLES: [Sample; 4] = [
                   From: news@paper.test\r\nSubject: signed by DKIM\r\n\r\nIt has come by way of another server.\r\n",
     },
     Sample {
-        about: "Junk, since it fails the DMARC policy of its domain",
+        description: "Junk, since it fails the DMARC policy of its domain",
         file: "forged.eml",
         client: "127.0.0.1",
         sender: "boss@bank.test",
         message: "From: boss@bank.test\r\nSubject: forged\r\n\r\nPlease pay today.\r\n",
     },
     Sample {
-        about: "refused, since its host is in a block list",
+        description: "refused, since its host is in a block list",
         file: "listed.eml",
         client: "127.0.0.2",
         sender: "offer@spam.test",
@@ -79,12 +79,12 @@ pub(crate) fn records() -> anyhow::Result<Vec<(String, RData)>> {
     ];
     for (name, text) in [
         ("friend.test.", "v=spf1 ip4:127.0.0.1 -all"),
-        ("_dmarc.friend.test.", REJECT),
+        ("_dmarc.friend.test.", DMARC_REJECT),
         ("paper.test.", SPF_OTHER_HOST),
-        ("demo._domainkey.paper.test.", KEY),
-        ("_dmarc.paper.test.", REJECT),
+        ("demo._domainkey.paper.test.", DKIM_KEY_RECORD),
+        ("_dmarc.paper.test.", DMARC_REJECT),
         ("bank.test.", SPF_OTHER_HOST),
-        ("_dmarc.bank.test.", REJECT),
+        ("_dmarc.bank.test.", DMARC_REJECT),
     ] {
         records.push((
             name.to_owned(),
@@ -105,15 +105,19 @@ pub(crate) fn write(config: &ClusterConfig, tool: &Path, dir: &Path) -> anyhow::
     for sample in &SAMPLES {
         let file = samples.join(sample.file);
         fs::write(&file, sample.message).with_context(|| format!("write {}", file.display()))?;
-        lines.push(format!("  {}:", sample.about));
+        lines.push(format!("  {}:", sample.description));
         lines.push(format!(
             "    curl -sS --interface {} smtp://{host}:{port}/{HOST} --mail-from {} --mail-rcpt {user} -T {}",
             sample.client,
             sample.sender,
-            quoted(&file)
+            shell_quote(&file)
         ));
     }
     lines.push("  what each check has found:".to_owned());
-    lines.push(format!("    {} --dir {} trace {user}", quoted(tool), quoted(dir)));
+    lines.push(format!(
+        "    {} --dir {} trace {user}",
+        shell_quote(tool),
+        shell_quote(dir)
+    ));
     Ok(lines)
 }

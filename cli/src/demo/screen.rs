@@ -10,10 +10,10 @@ use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 use tokio::time::sleep;
 
 use super::accounts::{PASSWORD, address};
-use super::processes::{Nodes, Programs, quoted};
+use super::processes::{Nodes, Programs, shell_quote};
 use crate::admin_client::AdminClient;
 use crate::command::status;
-use crate::limits::DEMO_SHOW_EVERY;
+use crate::limits::DEMO_STATUS_INTERVAL;
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Prints the ports and the login credentials.
@@ -60,8 +60,8 @@ pub(crate) fn print_ports_and_accounts(config: &ClusterConfig, accounts: u32) ->
 }
 
 fn port(node: &NodeConfig, listener: Listener) -> String {
-    let at = node.listeners.get(&listener);
-    at.map_or_else(|| "-".to_owned(), |at| at.port.to_string())
+    let binding = node.listeners.get(&listener);
+    binding.map_or_else(|| "-".to_owned(), |binding| binding.port.to_string())
 }
 
 /// The line that announces readiness. Other programs wait for this line.
@@ -77,7 +77,11 @@ pub(crate) fn ready_line(status: &ClusterStatus, accounts: u32, dir: &Path) -> S
 
 /// Commands to try next.
 pub(crate) fn example_commands(config: &ClusterConfig, programs: &Programs, dir: &Path) -> Vec<String> {
-    let mut lines = vec![format!("{} --dir {} status", quoted(&programs.tool), quoted(dir))];
+    let mut lines = vec![format!(
+        "{} --dir {} status",
+        shell_quote(&programs.tool),
+        shell_quote(dir)
+    )];
     let (Some(first), Some(last)) = (config.nodes.first(), config.nodes.last()) else {
         return lines;
     };
@@ -93,7 +97,7 @@ pub(crate) fn example_commands(config: &ClusterConfig, programs: &Programs, dir:
         last.host,
         port(last, Listener::Imap)
     ));
-    let pid = quoted(&first.state_dir.join(PID_FILE));
+    let pid = shell_quote(&first.state_dir.join(PID_FILE));
     lines.push(format!("to see a node fail: kill -9 $(cat {pid})"));
     lines.push(format!(
         "mail client: user {user}, password {PASSWORD}, server {}",
@@ -108,7 +112,10 @@ pub(crate) fn example_commands(config: &ClusterConfig, programs: &Programs, dir:
         port(last, Listener::Submission),
         port(last, Listener::Submissions),
     ));
-    lines.push(format!("  certificate to trust: {}", quoted(&config.admin_authority())));
+    lines.push(format!(
+        "  certificate to trust: {}",
+        shell_quote(&config.admin_authority())
+    ));
     lines.extend(config.page_origin().map(|origin| format!("service page: {origin}/")));
     lines.extend(policy_line(config));
     lines.push("Ctrl-C stops it; started again on the same directory, it finds all mail".to_owned());
@@ -120,7 +127,7 @@ fn policy_line(config: &ClusterConfig) -> Option<String> {
     let (host, node) = (config.service.mta_sts.as_ref()?.hosts().next()?, config.nodes.first()?);
     Some(format!(
         "MTA-STS policy: curl --cacert {} --connect-to ::{}:{} https://{host}{}",
-        quoted(&config.admin_authority()),
+        shell_quote(&config.admin_authority()),
         node.host,
         node.listeners.get(&Listener::Https)?.port,
         cluster_config::mta_sts::PATH
@@ -128,37 +135,37 @@ fn policy_line(config: &ClusterConfig) -> Option<String> {
 }
 
 /// Shows the cluster status indefinitely.
-pub(crate) async fn watch(nodes: &mut Nodes, client: &AdminClient, first: ClusterStatus) -> anyhow::Result<()> {
+pub(crate) async fn watch(nodes: &mut Nodes, client: &AdminClient, initial: ClusterStatus) -> anyhow::Result<()> {
     let is_terminal = output::is_terminal();
-    let start = |node: &str, nodes: &Nodes| nodes.programs().start_command(client.config(), node);
+    let start_command = |node: &str, nodes: &Nodes| nodes.programs().start_command(client.config(), node);
     if !is_terminal {
-        for line in unhealthy_shelves(&first) {
+        for line in unhealthy_shelves(&initial) {
             output::line(&line)?;
         }
     }
     let mut shown_lines = 0;
-    let mut before = first;
+    let mut previous = initial;
     loop {
-        let now = status::gather(client).await;
+        let current = status::fetch_status(client).await;
         nodes.reap();
         if is_terminal {
-            shown_lines = redraw(&status_lines(&now, |node| start(node, nodes)), shown_lines)?;
+            shown_lines = redraw(&status_lines(&current, |node| start_command(node, nodes)), shown_lines)?;
         } else {
-            for line in change_lines(&before, &now, |node| start(node, nodes)) {
+            for line in change_lines(&previous, &current, |node| start_command(node, nodes)) {
                 output::line(&line)?;
             }
         }
-        before = now;
-        sleep(DEMO_SHOW_EVERY).await;
+        previous = current;
+        sleep(DEMO_STATUS_INTERVAL).await;
     }
 }
 
 /// Overwrites the last `previous_rows` rows of the terminal with `lines`. Returns the number of rows used: the command that
 /// starts a node wraps on most terminals, and must not be truncated because users paste it.
-fn redraw(lines: &[String], before: usize) -> std::io::Result<usize> {
+fn redraw(lines: &[String], previous_rows: usize) -> std::io::Result<usize> {
     let mut out = stdout().lock();
-    if before > 0 {
-        write!(out, "\x1b[{before}A\x1b[J")?;
+    if previous_rows > 0 {
+        write!(out, "\x1b[{previous_rows}A\x1b[J")?;
     }
     for line in lines {
         writeln!(out, "{line}")?;
@@ -171,7 +178,7 @@ fn redraw(lines: &[String], before: usize) -> std::io::Result<usize> {
 }
 
 /// The full status display.
-fn status_lines(status: &ClusterStatus, start: impl Fn(&str) -> String) -> Vec<String> {
+fn status_lines(status: &ClusterStatus, start_command: impl Fn(&str) -> String) -> Vec<String> {
     let mut lines = vec![String::new()];
     for node in &status.nodes {
         let state = match node.state {
@@ -180,7 +187,7 @@ fn status_lines(status: &ClusterStatus, start: impl Fn(&str) -> String) -> Vec<S
                 format!("{}, and leads {} {groups}", Tone::Good.paint("up"), node.leads)
             }
             NodeState::Isolated => Tone::Bad.paint("isolated").into_owned(),
-            NodeState::Down => format!("{}; start it: {}", Tone::Bad.paint("down"), start(&node.name)),
+            NodeState::Down => format!("{}; start it: {}", Tone::Bad.paint("down"), start_command(&node.name)),
         };
         lines.push(format!("{} is {state}", node.name));
         if let (NodeState::Up | NodeState::Isolated, Some(reason)) = (node.state, &node.reason) {
@@ -197,19 +204,19 @@ fn status_lines(status: &ClusterStatus, start: impl Fn(&str) -> String) -> Vec<S
             )
         }));
     }
-    let led = status.groups.iter().filter(|group| group.leader.is_some()).count();
-    lines.push(format!("{led} of {} groups have a leader", status.groups.len()));
+    let led_count = status.groups.iter().filter(|group| group.leader.is_some()).count();
+    lines.push(format!("{led_count} of {} groups have a leader", status.groups.len()));
     lines.extend(status::survival_lines(status));
     lines
 }
 
 /// Lines for the shelves that are not healthy.
 fn unhealthy_shelves(status: &ClusterStatus) -> Vec<String> {
-    let of_node = |node: &NodeStatus| {
+    let lines_for_node = |node: &NodeStatus| {
         let unhealthy = node.shelves.iter().filter(|shelf| shelf.state != ShelfState::Healthy);
         unhealthy.map(|shelf| shelf_line(&node.name, shelf)).collect::<Vec<_>>()
     };
-    status.nodes.iter().flat_map(of_node).collect()
+    status.nodes.iter().flat_map(lines_for_node).collect()
 }
 
 fn shelf_line(node: &str, shelf: &ShelfRow) -> String {
@@ -220,37 +227,45 @@ fn shelf_line(node: &str, shelf: &ShelfRow) -> String {
 }
 
 /// Lines for the changes between two statuses.
-fn change_lines(before: &ClusterStatus, now: &ClusterStatus, start: impl Fn(&str) -> String) -> Vec<String> {
+fn change_lines(
+    previous: &ClusterStatus,
+    current: &ClusterStatus,
+    start_command: impl Fn(&str) -> String,
+) -> Vec<String> {
     let mut lines = Vec::new();
-    for (was, is) in before.nodes.iter().zip(&now.nodes) {
-        match (was.state, is.state) {
+    for (old_node, new_node) in previous.nodes.iter().zip(&current.nodes) {
+        match (old_node.state, new_node.state) {
             (NodeState::Up, NodeState::Up) | (NodeState::Down, NodeState::Down) => {}
             (NodeState::Isolated, NodeState::Isolated) => {}
-            (_, NodeState::Down) => lines.push(format!("{} is down; start it: {}", is.name, start(&is.name))),
-            (_, NodeState::Up) => lines.push(format!("{} is up", is.name)),
+            (_, NodeState::Down) => lines.push(format!(
+                "{} is down; start it: {}",
+                new_node.name,
+                start_command(&new_node.name)
+            )),
+            (_, NodeState::Up) => lines.push(format!("{} is up", new_node.name)),
             (_, NodeState::Isolated) => {
-                let reason = is.reason.clone().unwrap_or_default();
-                lines.push(format!("{} is isolated: {reason}", is.name));
+                let reason = new_node.reason.clone().unwrap_or_default();
+                lines.push(format!("{} is isolated: {reason}", new_node.name));
             }
         }
-        for shelf in &is.shelves {
-            let known = was.shelves.iter().find(|known| known.name == shelf.name);
-            if known.is_some_and(|known| known.state != shelf.state) {
-                lines.push(shelf_line(&is.name, shelf));
+        for shelf in &new_node.shelves {
+            let old_shelf = old_node.shelves.iter().find(|old_shelf| old_shelf.name == shelf.name);
+            if old_shelf.is_some_and(|old_shelf| old_shelf.state != shelf.state) {
+                lines.push(shelf_line(&new_node.name, shelf));
             }
         }
     }
-    match (before.all_groups_have_leader(), now.all_groups_have_leader()) {
+    match (previous.all_groups_have_leader(), current.all_groups_have_leader()) {
         (true, false) => {
-            let without = now.groups.iter().filter(|group| group.leader.is_none());
-            let without: Vec<String> = without.map(|group| group.group.to_string()).collect();
-            lines.push(format!("groups without a leader: {}", without.join(", ")));
+            let leaderless = current.groups.iter().filter(|group| group.leader.is_none());
+            let leaderless: Vec<String> = leaderless.map(|group| group.group.to_string()).collect();
+            lines.push(format!("groups without a leader: {}", leaderless.join(", ")));
         }
         (false, true) => lines.push("every group has a leader".to_owned()),
         _ => {}
     }
-    if before.survives_now != now.survives_now {
-        lines.push(format!("survives now: {}", now.survives_now));
+    if previous.survives_now != current.survives_now {
+        lines.push(format!("survives now: {}", current.survives_now));
     }
     lines
 }

@@ -30,16 +30,16 @@ pub(crate) struct Site {
     /// Hosts in front of the cluster that accept mail from other servers.
     pub(crate) relays: Vec<Domain>,
     /// `None` if the cluster sends no outbound mail.
-    pub(crate) sending: Option<Sending>,
+    pub(crate) outbound: Option<OutboundSetup>,
 }
 
 /// How a cluster sends and signs outgoing mail.
-pub(crate) struct Sending {
-    pub(crate) exits: OutboundRoutes,
+pub(crate) struct OutboundSetup {
+    pub(crate) routes: OutboundRoutes,
     pub(crate) dkim: DkimReport,
 }
 
-impl Sending {
+impl OutboundSetup {
     fn row(&self, domain: &Domain) -> Option<&DkimDomainRow> {
         self.dkim.domains.iter().find(|row| row.domain == domain.as_str())
     }
@@ -79,8 +79,8 @@ impl Site {
 
     /// Whether a name has other records besides its addresses, so that the name cannot be an alias (RFC 1034 section 3.6.2).
     fn has_other_records(&self, name: &Domain) -> bool {
-        let is_above = |zone: &Domain| cluster_config::dns::is_within_zone(zone.as_str(), name);
-        self.domains.contains(name) || self.service.zone.as_ref().is_some_and(is_above)
+        let is_ancestor_of = |zone: &Domain| cluster_config::dns::is_within_zone(zone.as_str(), name);
+        self.domains.contains(name) || self.service.zone.as_ref().is_some_and(is_ancestor_of)
     }
 }
 

@@ -7,12 +7,12 @@
 use std::fmt;
 
 use cluster_config::Listener;
-use cluster_config::dns::{self, AUTOCONFIG_HOSTS, MX_PREFERENCE, PublicNode, SERVICES};
+use cluster_config::dns::{self, AUTOCONFIG_HOSTS, MX_PREFERENCE, PublicNode, SRV_SERVICES};
 use cluster_config::mta_sts::{HOST_LABEL, RECORD_LABEL};
 use cluster_config::sending::{DMARC, dkim_name};
 use mail_model::Domain;
 
-use super::{Data, Sending, Site, reverse_name};
+use super::{Data, OutboundSetup, Site, reverse_name};
 use crate::limits::{NODE_RECORD_TTL_S, RECORD_TTL_S};
 
 /// The limitation of plain address records.
@@ -36,24 +36,24 @@ pub(crate) fn ttl_s(data: &Data) -> u32 {
 
 /// All sections of records for the site.
 pub(crate) fn sections(site: &Site) -> Vec<Section> {
-    let mut sections = Vec::from_iter(site.service.zone.as_ref().map(|zone| delegation(site, zone)));
-    sections.push(names(site));
-    let outside = site.domains.iter().filter(|name| site.zone_of(name.as_str()).is_none());
-    for name in outside {
-        sections.push(domain(site, name));
-        sections.extend(mta_sts(site, name));
+    let mut sections = Vec::from_iter(site.service.zone.as_ref().map(|zone| delegation_section(site, zone)));
+    sections.push(service_names_section(site));
+    let undelegated_domains = site.domains.iter().filter(|name| site.zone_of(name.as_str()).is_none());
+    for name in undelegated_domains {
+        sections.push(domain_section(site, name));
+        sections.extend(mta_sts_section(site, name));
         sections.extend(
-            site.sending
+            site.outbound
                 .as_ref()
                 .map(|sending| authentication_records(site, sending, name)),
         );
     }
-    sections.extend(site.sending.iter().flat_map(|sending| senders(site, sending)));
+    sections.extend(site.outbound.iter().flat_map(|sending| sender_sections(site, sending)));
     sections.retain(|section| !section.records.is_empty());
     sections
 }
 
-fn delegation(site: &Site, zone: &Domain) -> Section {
+fn delegation_section(site: &Site, zone: &Domain) -> Section {
     let mut records = Vec::new();
     for node in dns::nodes_offering(&site.nodes, &[Listener::Dns]) {
         let host = dns::ns_name(node, zone);
@@ -64,14 +64,14 @@ fn delegation(site: &Site, zone: &Domain) -> Section {
                 .map(|address| (host.clone(), Data::Address(*address))),
         );
     }
-    let about = format!("The nodes answer for {zone}. Remove all other records at that name and below it.");
+    let text = format!("The nodes answer for {zone}. Remove all other records at that name and below it.");
     Section {
-        description: about,
+        description: text,
         records,
     }
 }
 
-fn names(site: &Site) -> Section {
+fn service_names_section(site: &Site) -> Section {
     let (service, mut records) = (&site.service, Vec::new());
     for name in site.names().iter().filter(|name| site.zone_of(name.as_str()).is_none()) {
         let data = match &service.zone {
@@ -85,18 +85,18 @@ fn names(site: &Site) -> Section {
         records.extend(data.into_iter().map(|data| (name.to_string(), data)));
     }
     let is_plain = service.floating_addresses.is_empty() && records.iter().any(|(_, data)| data.address().is_some());
-    let about = format!(
+    let text = format!(
         "The names that mail clients are given. {}",
         if is_plain { PLAIN_RECORDS_CAVEAT } else { "" }
     );
-    let about = about.trim_end().to_owned();
+    let text = text.trim_end().to_owned();
     Section {
-        description: about,
+        description: text,
         records,
     }
 }
 
-fn domain(site: &Site, domain: &Domain) -> Section {
+fn domain_section(site: &Site, domain: &Domain) -> Section {
     let (service, zone) = (&site.service, site.service.zone.as_ref());
     let mut exchangers = Vec::from_iter(site.relays.iter().map(ToString::to_string));
     if exchangers.is_empty() && !dns::nodes_offering(&site.nodes, &[Listener::Smtp]).is_empty() {
@@ -104,7 +104,7 @@ fn domain(site: &Site, domain: &Domain) -> Section {
     }
     let exchangers = exchangers.into_iter().map(|host| Data::Mx(MX_PREFERENCE, host));
     let mut records = Vec::from_iter(exchangers.map(|data| (domain.to_string(), data)));
-    for (label, listener, priority) in SERVICES {
+    for (label, listener, priority) in SRV_SERVICES {
         let srv = |port, target: &str| {
             let target = target.to_owned();
             Data::Srv { priority, port, target }
@@ -131,14 +131,14 @@ fn domain(site: &Site, domain: &Domain) -> Section {
             }
         }
     }
-    let about = format!("Where mail for {domain} goes, and where mail clients find their settings.");
+    let text = format!("Where mail for {domain} goes, and where mail clients find their settings.");
     Section {
-        description: about,
+        description: text,
         records,
     }
 }
 
-fn mta_sts(site: &Site, domain: &Domain) -> Option<Section> {
+fn mta_sts_section(site: &Site, domain: &Domain) -> Option<Section> {
     let (service, policy) = (&site.service, site.mta_sts(domain)?);
     let (target, record) = match &service.zone {
         Some(zone) => (
@@ -155,20 +155,20 @@ fn mta_sts(site: &Site, domain: &Domain) -> Option<Section> {
     if site.names().iter().all(|name| name.as_str() != host) {
         records.push((host, Data::Cname(target)));
     }
-    let change = match service.zone {
+    let change_note = match service.zone {
         Some(_) => "",
         None => " The TXT record changes with the policy.",
     };
-    let about = format!("Where other servers find the MTA-STS policy of {domain}.{change}");
+    let text = format!("Where other servers find the MTA-STS policy of {domain}.{change_note}");
     Some(Section {
-        description: about,
+        description: text,
         records,
     })
 }
 
-fn authentication_records(site: &Site, sending: &Sending, domain: &Domain) -> Section {
-    let mut records = Vec::from_iter(sending.exits.spf().map(|spf| (domain.to_string(), Data::Txt(spf))));
-    for selector in sending.exits.signatures.selectors() {
+fn authentication_records(site: &Site, sending: &OutboundSetup, domain: &Domain) -> Section {
+    let mut records = Vec::from_iter(sending.routes.spf().map(|spf| (domain.to_string(), Data::Txt(spf))));
+    for selector in sending.routes.signatures.selectors() {
         let key = sending.dkim.keys.iter().find(|key| key.selector == selector);
         let data = match &site.service.zone {
             Some(zone) => Some(Data::Cname(dkim_name(&selector, zone))),
@@ -177,41 +177,41 @@ fn authentication_records(site: &Site, sending: &Sending, domain: &Domain) -> Se
         records.extend(data.map(|data| (dkim_name(&selector, domain), data)));
     }
     records.push((format!("_dmarc.{domain}"), Data::Txt(DMARC.to_owned())));
-    let smarthost = match sending.exits.has_smarthost {
+    let smarthost_note = match sending.routes.has_smarthost {
         true => " SPF needs a term for your smarthost: its provider says which.",
         false => "",
     };
-    let about = format!(
+    let text = format!(
         "What vouches for mail from {domain}: SPF, DKIM and DMARC. Keep a DMARC record that it has, and add to an SPF record \
-         that it has.{smarthost}"
+         that it has.{smarthost_note}"
     );
     Section {
-        description: about,
+        description: text,
         records,
     }
 }
 
 /// The forward records of the HELO names, and the PTR records of the addresses.
-fn senders(site: &Site, sending: &Sending) -> [Section; 2] {
+fn sender_sections(site: &Site, sending: &OutboundSetup) -> [Section; 2] {
     let (mut forward, mut reverse) = (Vec::new(), Vec::new());
     let add = |records: &mut Vec<_>, record| {
         if !records.contains(&record) {
             records.push(record);
         }
     };
-    for sender in &sending.exits.senders {
+    for sender in &sending.routes.senders {
         let helo = sender.helo.to_string();
         add(&mut reverse, (reverse_name(sender.public), Data::Ptr(helo.clone())));
         // A name of the service has its records already, and may be an alias.
         if site.zone_of(&helo).is_none() && !site.names().contains(&sender.helo) {
             add(&mut forward, (helo.clone(), Data::Address(sender.public)));
-            if let Some(spf) = sending.exits.spf().filter(|_| !site.domains.contains(&sender.helo)) {
+            if let Some(spf) = sending.routes.spf().filter(|_| !site.domains.contains(&sender.helo)) {
                 add(&mut forward, (helo, Data::Txt(spf)));
             }
         }
     }
-    let section = |about: &str, records| Section {
-        description: about.to_owned(),
+    let section = |text: &str, records| Section {
+        description: text.to_owned(),
         records,
     };
     [

@@ -10,7 +10,7 @@ use hickory_resolver::proto::rr::{Name, RData, Record, RecordType};
 use hickory_resolver::system_conf;
 
 use super::Data;
-use crate::limits::{DNS_ANSWER_WITHIN, DNS_RETRIES};
+use crate::limits::{DNS_QUERY_TIMEOUT, DNS_RETRIES};
 
 /// Where a query is sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,8 +41,8 @@ impl Network {
             None => {
                 let system = system_conf::read_system_conf();
                 let (config, _) = system.context("read /etc/resolv.conf; name a resolver with --resolver")?;
-                let at_port = |address| SocketAddr::new(address, Listener::Dns.standard_port());
-                Vec::from_iter(config.name_servers.iter().map(|server| at_port(server.ip)))
+                let with_dns_port = |address| SocketAddr::new(address, Listener::Dns.standard_port());
+                Vec::from_iter(config.name_servers.iter().map(|server| with_dns_port(server.ip)))
             }
         };
         Ok(Self(client(servers, dns_client::Transport::Any, true)))
@@ -55,7 +55,7 @@ fn client(servers: Vec<SocketAddr>, transport: dns_client::Transport, is_recursi
         transport,
         is_recursive,
         wants_authentic_data: false,
-        timeout: DNS_ANSWER_WITHIN,
+        timeout: DNS_QUERY_TIMEOUT,
     })
 }
 
@@ -77,15 +77,17 @@ impl Dns for Network {
         let response = response.map_err(|failure| failure.to_string())?;
         let has_records = response.answers.iter().any(|record| record.record_type() == kind);
         Ok(match via {
-            Via::Resolver if has_records => response.answers.iter().filter_map(entry).collect(),
+            Via::Resolver if has_records => response.answers.iter().filter_map(convert_record).collect(),
             // A referral has its records in the other sections.
-            Via::Server(..) if response.contains_answer() => response.all_sections().filter_map(entry).collect(),
+            Via::Server(..) if response.contains_answer() => {
+                response.all_sections().filter_map(convert_record).collect()
+            }
             _ => Vec::new(),
         })
     }
 }
 
-fn entry(record: &Record) -> Option<(String, Data)> {
+fn convert_record(record: &Record) -> Option<(String, Data)> {
     let text = |name: &Name| name.to_lowercase().to_ascii().trim_end_matches('.').to_owned();
     let data = match &record.data {
         RData::CNAME(alias) => Data::Cname(text(alias)),

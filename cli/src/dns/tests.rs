@@ -5,7 +5,7 @@ mod sending;
 
 use std::path::Path;
 
-use cluster_config::dns::{AUTOCONFIG_HOSTS, PublicNode, SERVICES};
+use cluster_config::dns::{AUTOCONFIG_HOSTS, PublicNode, SRV_SERVICES};
 use cluster_config::{ClusterConfig, Listener, Transport};
 use futures::executor::block_on;
 use hickory_resolver::proto::rr::RecordType;
@@ -16,8 +16,8 @@ use super::resolver::{Answer, Dns, Via};
 use super::{Data, Site, records};
 
 const ZONE: &str = "mail.example.org";
-const DELEGATED: &str = "zone = \"mail.example.org\"";
-const FLOATING: &str = "floating_addresses = [\"192.0.2.10\"]";
+const DELEGATED_ZONE_LINE: &str = "zone = \"mail.example.org\"";
+const FLOATING_ADDRESS_LINE: &str = "floating_addresses = [\"192.0.2.10\"]";
 
 /// Three nodes with all listeners. Node *n* has the address 192.0.2.*n*.
 fn site(line: &str) -> Site {
@@ -45,11 +45,11 @@ fn site(line: &str) -> Site {
             .map(|name| Domain::new(name).unwrap())
             .into(),
         relays: Vec::new(),
-        sending: None,
+        outbound: None,
     }
 }
 
-fn at(number: u8) -> Data {
+fn address_record(number: u8) -> Data {
     Data::Address([192, 0, 2, number].into())
 }
 
@@ -62,30 +62,34 @@ fn srv(port: u16, target: &str) -> Data {
 struct Table {
     records: Answer,
     /// The server that does not answer.
-    silent: Option<Via>,
+    unresponsive_server: Option<Via>,
 }
 
 impl Table {
     /// Contains the records that `holdfast dns show` prints, and those that the nodes serve.
-    fn of(site: &Site) -> Self {
+    fn for_site(site: &Site) -> Self {
         let mut records = Vec::from_iter(records::sections(site).into_iter().flat_map(|section| section.records));
         records.push(("example.org".to_owned(), Data::Ns("ns.example.org".to_owned())));
-        records.push(("ns.example.org".to_owned(), at(53)));
+        records.push(("ns.example.org".to_owned(), address_record(53)));
         if site.service.zone.is_some() {
-            records.extend([at(2), Data::Soa(String::new())].map(|data| (ZONE.to_owned(), data)));
+            records.extend([address_record(2), Data::Soa(String::new())].map(|data| (ZONE.to_owned(), data)));
             records.extend(
                 AUTOCONFIG_HOSTS
                     .iter()
                     .chain(&["mx", "mta-sts"])
-                    .map(|host| (format!("{host}.{ZONE}"), at(2))),
+                    .map(|host| (format!("{host}.{ZONE}"), address_record(2))),
             );
             let policy = site.service.mta_sts.as_ref();
-            records.extend(policy.map(|policy| (format!("_mta-sts.{ZONE}"), Data::Txt(policy.record_on(20_000)))));
+            records.extend(policy.map(|policy| (format!("_mta-sts.{ZONE}"), Data::Txt(policy.record_for_day(20_000)))));
             records.extend(
-                SERVICES.map(|(label, listener, _)| (format!("{label}.{ZONE}"), srv(listener.standard_port(), ZONE))),
+                SRV_SERVICES
+                    .map(|(label, listener, _)| (format!("{label}.{ZONE}"), srv(listener.standard_port(), ZONE))),
             );
         }
-        Self { records, silent: None }
+        Self {
+            records,
+            unresponsive_server: None,
+        }
     }
 
     /// Replaces the records of a name.
@@ -97,11 +101,11 @@ impl Table {
 
     /// The findings that are not "ok", as lines.
     fn problems(&self, site: &Site) -> Vec<String> {
-        let flaws = block_on(findings(site, self))
+        let problem_findings = block_on(findings(site, self))
             .into_iter()
             .filter(|finding| finding.verdict != Verdict::Ok);
-        let flaws = flaws.inspect(|flaw| assert!(!flaw.why.is_empty()));
-        flaws
+        let problem_findings = problem_findings.inspect(|flaw| assert!(!flaw.why.is_empty()));
+        problem_findings
             .map(|flaw| format!("{:?} {} {}: {}", flaw.verdict, flaw.check, flaw.name, flaw.found))
             .collect()
     }
@@ -109,24 +113,24 @@ impl Table {
 
 impl Dns for Table {
     async fn query(&self, via: Via, name: &str, kind: RecordType) -> Result<Answer, String> {
-        if self.silent == Some(via) {
+        if self.unresponsive_server == Some(via) {
             return Err("there is no answer".to_owned());
         }
         let (mut answer, mut name, kind) = (Answer::new(), name.to_owned(), kind.to_string());
-        let of = |name: &str, kind: &str| {
+        let lookup = |name: &str, kind: &str| {
             let found = self
                 .records
                 .iter()
                 .filter(|(owner, data)| owner == name && data.kind() == kind);
             Vec::from_iter(found.cloned())
         };
-        while let [alias @ (_, Data::Cname(real))] = &of(&name, "CNAME")[..] {
+        while let [alias @ (_, Data::Cname(real))] = &lookup(&name, "CNAME")[..] {
             answer.push(alias.clone());
             name.clone_from(real);
         }
-        for record in of(&name, &kind) {
+        for record in lookup(&name, &kind) {
             if let (Data::Ns(server), Via::Server(..)) = (&record.1, via) {
-                answer.extend(of(server, "A"));
+                answer.extend(lookup(server, "A"));
             }
             answer.push(record);
         }
@@ -136,13 +140,13 @@ impl Dns for Table {
 
 #[test]
 fn shown_records_pass_the_check_and_plain_records_get_a_note() {
-    for line in [DELEGATED, FLOATING] {
+    for line in [DELEGATED_ZONE_LINE, FLOATING_ADDRESS_LINE] {
         let site = site(line);
-        assert_eq!(Table::of(&site).problems(&site), [""; 0], "{line}");
+        assert_eq!(Table::for_site(&site).problems(&site), [""; 0], "{line}");
     }
     let plain = site("");
     let notes = [ZONE, "imap.example.org"].map(|name| format!("Note name {name}: 192.0.2.1, 192.0.2.2, 192.0.2.3"));
-    assert_eq!(Table::of(&plain).problems(&plain), notes);
+    assert_eq!(Table::for_site(&plain).problems(&plain), notes);
     assert!(
         records::sections(&plain)[0]
             .to_string()
@@ -152,7 +156,7 @@ fn shown_records_pass_the_check_and_plain_records_get_a_note() {
 
 #[test]
 fn delegated_zone_uses_cnames_wherever_allowed() {
-    let mut site = site(DELEGATED);
+    let mut site = site(DELEGATED_ZONE_LINE);
     site.nodes.truncate(1);
     site.domains = ["example.org", "lists.mail.example.org"]
         .map(|name| Domain::new(name).unwrap())
@@ -187,12 +191,12 @@ fn i15_each_record_error_is_reported_individually() {
         ),
         (
             "imap.example.org",
-            &[at(2), at(99)],
+            &[address_record(2), address_record(99)],
             "leads to 192.0.2.99, where no node is",
         ),
         (
             "imap.example.org",
-            &[at(2)],
+            &[address_record(2)],
             "Wrong name imap.example.org: plain records for 192.0.2.2",
         ),
         ("example.net", &[], "Wrong mx example.net: no MX record names a host"),
@@ -230,7 +234,7 @@ fn i15_each_record_error_is_reported_individually() {
         ("autoconfig.example.net", &[], "Wrong autoconfig autoconfig.example.net"),
         (
             "autodiscover.example.net",
-            &[at(99)],
+            &[address_record(99)],
             "Wrong autodiscover autodiscover.example.net",
         ),
         (
@@ -240,17 +244,17 @@ fn i15_each_record_error_is_reported_individually() {
         ),
         (
             "n1.ns.mail.example.org",
-            &[at(99)],
+            &[address_record(99)],
             "Wrong delegation mail.example.org: n1.ns.mail.example.org leads to",
         ),
         (
             "n1.ns.mail.example.org",
-            &[at(2)],
+            &[address_record(2)],
             "Note delegation mail.example.org: no NS record leads to n1",
         ),
         (
             ZONE,
-            &[at(2), Data::Soa(String::new())],
+            &[address_record(2), Data::Soa(String::new())],
             "the zone above has no NS records for it",
         ),
         (
@@ -259,30 +263,30 @@ fn i15_each_record_error_is_reported_individually() {
             "Unknown delegation mail.example.org: the zone example.org cannot be asked",
         ),
     ];
-    let site = site(DELEGATED);
+    let site = site(DELEGATED_ZONE_LINE);
     for (name, data, expected) in cases {
-        let mut table = Table::of(&site);
+        let mut table = Table::for_site(&site);
         table.set(name, data);
-        let flaws = table.problems(&site);
+        let problems = table.problems(&site);
         assert!(
-            matches!(&flaws[..], [flaw] if flaw.contains(expected)),
-            "{expected}: {flaws:#?}"
+            matches!(&problems[..], [flaw] if flaw.contains(expected)),
+            "{expected}: {problems:#?}"
         );
     }
 }
 
 #[test]
 fn closed_dns_port_is_wrong_and_resolver_timeout_is_unknown() {
-    let site = site(DELEGATED);
-    let mut table = Table::of(&site);
-    table.silent = Some(Via::Server(([192, 0, 2, 3], 53).into(), Transport::Tcp));
-    let closed = "Wrong name-server n3.ns.mail.example.org: at 192.0.2.3:53 over TCP, there is no answer";
-    assert_eq!(table.problems(&site), [closed]);
-    table.silent = Some(Via::Resolver);
-    let flaws = table.problems(&site);
+    let site = site(DELEGATED_ZONE_LINE);
+    let mut table = Table::for_site(&site);
+    table.unresponsive_server = Some(Via::Server(([192, 0, 2, 3], 53).into(), Transport::Tcp));
+    let expected = "Wrong name-server n3.ns.mail.example.org: at 192.0.2.3:53 over TCP, there is no answer";
+    assert_eq!(table.problems(&site), [expected]);
+    table.unresponsive_server = Some(Via::Resolver);
+    let problems = table.problems(&site);
     assert!(
-        flaws.len() == 23 && flaws.iter().all(|flaw| flaw.starts_with("Unknown")),
-        "{flaws:#?}"
+        problems.len() == 23 && problems.iter().all(|flaw| flaw.starts_with("Unknown")),
+        "{problems:#?}"
     );
 }
 
@@ -290,13 +294,13 @@ fn closed_dns_port_is_wrong_and_resolver_timeout_is_unknown() {
 fn plain_records_must_match_the_nodes_and_named_relays_pass() {
     let mut site = site("");
     site.relays.push(Domain::new("ns.example.org").unwrap());
-    let mut table = Table::of(&site);
+    let mut table = Table::for_site(&site);
     assert!(
         table
             .records
             .contains(&("example.net".to_owned(), Data::Mx(10, "ns.example.org".to_owned())))
     );
-    table.set("imap.example.org", &[at(1)]);
+    table.set("imap.example.org", &[address_record(1)]);
     site.nodes[2].is_drained = true;
     let expected = [
         "Wrong name mail.example.org: it leads to 192.0.2.3",
@@ -312,15 +316,17 @@ fn mta_sts_records_are_shown_and_checked_only_for_policy_domains() {
             "{line}\nweb = true\n[mta_sts]\ndomains = ['example.org']\nmode = '{mode}'"
         ))
     };
-    for line in [DELEGATED, FLOATING] {
+    for line in [DELEGATED_ZONE_LINE, FLOATING_ADDRESS_LINE] {
         let site = with_policy(line, "enforce");
-        let shown = records::sections(&site).into_iter().flat_map(|section| section.records);
-        let names = shown.map(|(name, _)| name).filter(|name| name.contains("mta-sts"));
+        let printed_records = records::sections(&site).into_iter().flat_map(|section| section.records);
+        let names = printed_records
+            .map(|(name, _)| name)
+            .filter(|name| name.contains("mta-sts"));
         assert!(names.eq(["_mta-sts.example.org", "mta-sts.example.org"]), "{line}");
-        assert_eq!(Table::of(&site).problems(&site), [""; 0], "{line}");
+        assert_eq!(Table::for_site(&site).problems(&site), [""; 0], "{line}");
     }
     let (record, old) = ("_mta-sts.example.org", Data::Txt("v=STSv1; id=1".to_owned()));
-    let (twice, relayed) = ([old.clone(), old], [Data::Mx(10, "ns.example.org".to_owned())]);
+    let (duplicate_records, relayed) = ([old.clone(), old], [Data::Mx(10, "ns.example.org".to_owned())]);
     let cases: &[(&str, &str, &[Data], &str)] = &[
         (
             "testing",
@@ -331,19 +337,19 @@ fn mta_sts_records_are_shown_and_checked_only_for_policy_domains() {
         (
             "testing",
             record,
-            &twice[..1],
+            &duplicate_records[..1],
             "Wrong mta-sts _mta-sts.example.org: the record does not have id=",
         ),
         (
             "testing",
             record,
-            &twice,
+            &duplicate_records,
             "Wrong mta-sts _mta-sts.example.org: there are several",
         ),
         (
             "testing",
             "mta-sts.example.org",
-            &[at(99)],
+            &[address_record(99)],
             "Wrong mta-sts mta-sts.example.org: mta-sts.example.org leads to",
         ),
         (
@@ -360,14 +366,14 @@ fn mta_sts_records_are_shown_and_checked_only_for_policy_domains() {
         ),
     ];
     for (mode, name, data, expected) in cases {
-        let mut site = with_policy(FLOATING, mode);
-        let mut table = Table::of(&site);
+        let mut site = with_policy(FLOATING_ADDRESS_LINE, mode);
+        let mut table = Table::for_site(&site);
         site.relays.push(Domain::new("ns.example.org").unwrap());
         table.set(name, data);
-        let flaws = table.problems(&site);
+        let problems = table.problems(&site);
         assert!(
-            matches!(&flaws[..], [flaw] if flaw.starts_with(expected)),
-            "{expected}: {flaws:#?}"
+            matches!(&problems[..], [flaw] if flaw.starts_with(expected)),
+            "{expected}: {problems:#?}"
         );
     }
 }
@@ -377,14 +383,14 @@ fn mta_sts_mx_host_must_be_in_the_certificate_or_a_relay() {
     let host = Domain::new("mx.example.org").unwrap();
     for (mode, verdict) in [("testing", "Note"), ("enforce", "Wrong")] {
         let policy = format!("[mta_sts]\ndomains = ['example.org']\nmode = '{mode}'\nmx = ['{host}']");
-        let mut site = site(&format!("{FLOATING}\nweb = true\n{policy}"));
-        let mut table = Table::of(&site);
+        let mut site = site(&format!("{FLOATING_ADDRESS_LINE}\nweb = true\n{policy}"));
+        let mut table = Table::for_site(&site);
         table.set("example.org", &[Data::Mx(10, host.to_string())]);
-        table.set(host.as_str(), &[at(10)]);
-        let found = "the MX host mx.example.org is not among the names for the certificate";
+        table.set(host.as_str(), &[address_record(10)]);
+        let expected = "the MX host mx.example.org is not among the names for the certificate";
         assert_eq!(
             table.problems(&site),
-            [format!("{verdict} mta-sts example.org: {found}")]
+            [format!("{verdict} mta-sts example.org: {expected}")]
         );
         site.relays.push(host.clone());
         assert_eq!(table.problems(&site), [""; 0], "{mode}");

@@ -18,17 +18,17 @@ use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, ClientConnection, HandshakeKind, ServerConfig, ServerConnection};
 
 /// A cluster file in its own temporary directory.
-struct Site {
+struct Fixture {
     dir: tempfile::TempDir,
     config: ClusterConfig,
 }
 
-impl Site {
+impl Fixture {
     fn new() -> Self {
-        Self::of(3, 2)
+        Self::with_size(3, 2)
     }
 
-    fn of(nodes: u16, shelves: u16) -> Self {
+    fn with_size(nodes: u16, shelves: u16) -> Self {
         let shape = demo::DemoShape {
             nodes,
             shelves,
@@ -48,25 +48,25 @@ impl Site {
         (site, plan)
     }
 
-    fn prepare(&self, here: &[String]) -> Result<PlannedCluster, BootstrapError> {
+    fn prepare(&self, local_nodes: &[String]) -> Result<PlannedCluster, BootstrapError> {
         let bundles = self.path("bundles");
-        let places = NodeLocations {
-            local_nodes: here,
+        let locations = NodeLocations {
+            local_nodes,
             bundles: &bundles,
         };
-        bootstrap::prepare(&self.config, places, None, SystemTime::now())
+        bootstrap::prepare(&self.config, locations, None, SystemTime::now())
     }
 
     fn path(&self, name: &str) -> PathBuf {
         self.dir.path().join(name)
     }
 
-    fn member(&self, node: &str) -> tls::Credentials {
+    fn node_credentials(&self, node: &str) -> tls::Credentials {
         let node = self.config.node(node).unwrap();
         tls::Credentials::load(&node.node_certificate(), &node.authority()).unwrap()
     }
 
-    fn admin(&self) -> tls::Credentials {
+    fn admin_credentials(&self) -> tls::Credentials {
         tls::Credentials::load(&self.config.admin_certificate(), &self.config.admin_authority()).unwrap()
     }
 
@@ -96,18 +96,18 @@ impl Site {
 
     /// Every path below the directory, sorted.
     fn all_paths(&self) -> Vec<PathBuf> {
-        let (mut all, mut left) = (Vec::new(), vec![self.dir.path().to_owned()]);
-        while let Some(dir) = left.pop() {
+        let (mut paths, mut pending_dirs) = (Vec::new(), vec![self.dir.path().to_owned()]);
+        while let Some(dir) = pending_dirs.pop() {
             for entry in fs::read_dir(dir).unwrap() {
                 let path = entry.unwrap().path();
                 if path.is_dir() {
-                    left.push(path.clone());
+                    pending_dirs.push(path.clone());
                 }
-                all.push(path);
+                paths.push(path);
             }
         }
-        all.sort();
-        all
+        paths.sort();
+        paths
     }
 }
 
@@ -150,93 +150,114 @@ fn mode(path: &Path) -> u32 {
 
 #[test]
 fn nodes_authenticate_each_other_by_certificate() {
-    let (site, plan) = Site::bootstrapped();
-    let (one, two) = (site.member("n1"), site.member("n2"));
+    let (site, plan) = Fixture::bootstrapped();
+    let (n1, n2) = (site.node_credentials("n1"), site.node_credentials("n2"));
     let ids = ["n1", "n2"].map(|name| plan.node(name).unwrap().id);
     let (client, server) = handshake(
-        tls::node_client_config(&one).unwrap(),
+        tls::node_client_config(&n1).unwrap(),
         ids[1],
-        tls::node_server_config(&two).unwrap(),
+        tls::node_server_config(&n2).unwrap(),
     )
     .unwrap();
     assert_eq!(tls::peer_node(server.peer_certificates().unwrap()).unwrap(), ids[0]);
     assert_eq!(tls::peer_node(client.peer_certificates().unwrap()).unwrap(), ids[1]);
     assert_eq!(server.alpn_protocol(), Some(tls::NODE_PROTOCOL));
     assert!(tls::peer_admin(server.peer_certificates().unwrap()).is_err());
-    assert_eq!(one.node().unwrap(), ids[0]);
+    assert_eq!(n1.node().unwrap(), ids[0]);
 }
 
 #[test]
 fn node_with_another_nodes_certificate_is_refused() {
-    let (site, plan) = Site::bootstrapped();
-    let refused = handshake(
-        tls::node_client_config(&site.member("n1")).unwrap(),
+    let (site, plan) = Fixture::bootstrapped();
+    let result = handshake(
+        tls::node_client_config(&site.node_credentials("n1")).unwrap(),
         plan.node("n3").unwrap().id,
-        tls::node_server_config(&site.member("n2")).unwrap(),
+        tls::node_server_config(&site.node_credentials("n2")).unwrap(),
     );
-    let error = refused.err().unwrap();
+    let error = result.err().unwrap();
     assert!(matches!(error, rustls::Error::InvalidCertificate(_)), "{error:?}");
 }
 
 #[test]
 fn members_of_another_cluster_are_refused_at_both_ends() {
-    let ((ours, plan), (theirs, _)) = (Site::bootstrapped(), Site::bootstrapped());
-    let to = plan.node("n2").unwrap().id;
-    let client = |site: &Site| tls::node_client_config(&site.member("n1")).unwrap();
-    let server = |site: &Site| tls::node_server_config(&site.member("n2")).unwrap();
-    handshake(client(&ours), to, server(&ours)).unwrap();
+    let ((ours, plan), (theirs, _)) = (Fixture::bootstrapped(), Fixture::bootstrapped());
+    let server_id = plan.node("n2").unwrap().id;
+    let client = |site: &Fixture| tls::node_client_config(&site.node_credentials("n1")).unwrap();
+    let server = |site: &Fixture| tls::node_server_config(&site.node_credentials("n2")).unwrap();
+    handshake(client(&ours), server_id, server(&ours)).unwrap();
     // Our client connects to the other cluster's server.
-    assert!(handshake(client(&ours), to, server(&theirs)).is_err());
+    assert!(handshake(client(&ours), server_id, server(&theirs)).is_err());
     // The other cluster's client, configured to trust our CA, connects to our server.
     let n1 = theirs.config.node("n1").unwrap();
-    let spy = tls::Credentials::load(&n1.node_certificate(), &ours.config.node("n1").unwrap().authority()).unwrap();
-    let error = handshake(tls::node_client_config(&spy).unwrap(), to, server(&ours))
-        .err()
-        .unwrap();
+    let foreign_credentials =
+        tls::Credentials::load(&n1.node_certificate(), &ours.config.node("n1").unwrap().authority()).unwrap();
+    let error = handshake(
+        tls::node_client_config(&foreign_credentials).unwrap(),
+        server_id,
+        server(&ours),
+    )
+    .err()
+    .unwrap();
     assert!(matches!(error, rustls::Error::InvalidCertificate(_)), "{error:?}");
 }
 
 #[test]
 fn admin_certificate_is_not_accepted_as_a_node() {
-    let (site, plan) = Site::bootstrapped();
+    let (site, plan) = Fixture::bootstrapped();
     let id = plan.node("n1").unwrap().id;
     let (_, server) = handshake(
-        tls::admin_client_config(&site.admin()).unwrap(),
+        tls::admin_client_config(&site.admin_credentials()).unwrap(),
         id,
-        tls::admin_server_config(&site.member("n1")).unwrap(),
+        tls::admin_server_config(&site.node_credentials("n1")).unwrap(),
     )
     .unwrap();
     let chain = server.peer_certificates().unwrap();
     assert_eq!(tls::peer_admin(chain).unwrap(), "founder");
     assert!(tls::peer_node(chain).is_err());
-    let posing = tls::admin_server_config(&site.admin()).unwrap();
-    assert!(handshake(tls::admin_client_config(&site.admin()).unwrap(), id, posing).is_err());
+    let impostor_config = tls::admin_server_config(&site.admin_credentials()).unwrap();
+    assert!(
+        handshake(
+            tls::admin_client_config(&site.admin_credentials()).unwrap(),
+            id,
+            impostor_config
+        )
+        .is_err()
+    );
 }
 
 #[test]
 fn sign_in_pass_must_be_unexpired_and_from_this_clusters_admin() {
-    let (site, other) = (Site::bootstrapped().0, Site::bootstrapped().0);
-    let checker = tls::SignInTokenVerifier::new(&site.member("n1")).unwrap();
+    let (site, other) = (Fixture::bootstrapped().0, Fixture::bootstrapped().0);
+    let verifier = tls::SignInTokenVerifier::new(&site.node_credentials("n1")).unwrap();
     let now_s = SystemTime::UNIX_EPOCH.elapsed().unwrap().as_secs();
-    let pass = site.admin().sign_in_token(now_s + 60).unwrap();
-    let good = checker.check(&pass, now_s).unwrap();
-    assert_eq!((good.administrator.as_str(), good.left_s), ("founder", 60));
-    assert_eq!(checker.check(&pass, now_s + 60), None);
+    let token = site.admin_credentials().sign_in_token(now_s + 60).unwrap();
+    let claims = verifier.check(&token, now_s).unwrap();
+    assert_eq!((claims.administrator.as_str(), claims.remaining_s), ("founder", 60));
+    assert_eq!(verifier.check(&token, now_s + 60), None);
     // The first ten characters encode the expiry time, except for its last four bits.
-    let later = site.admin().sign_in_token(now_s + 600).unwrap();
-    for (what, wrong) in [
-        ("prolonged", format!("{}{}", &later[..10], &pass[10..])),
-        ("cut", pass[..pass.len() - 4].to_owned()),
-        ("for days", site.admin().sign_in_token(now_s + 2 * 86_400).unwrap()),
-        ("of a node", site.member("n2").sign_in_token(now_s + 60).unwrap()),
-        ("of another cluster", other.admin().sign_in_token(now_s + 60).unwrap()),
+    let later_token = site.admin_credentials().sign_in_token(now_s + 600).unwrap();
+    for (what, invalid_token) in [
+        ("prolonged", format!("{}{}", &later_token[..10], &token[10..])),
+        ("cut", token[..token.len() - 4].to_owned()),
+        (
+            "for days",
+            site.admin_credentials().sign_in_token(now_s + 2 * 86_400).unwrap(),
+        ),
+        (
+            "of a node",
+            site.node_credentials("n2").sign_in_token(now_s + 60).unwrap(),
+        ),
+        (
+            "of another cluster",
+            other.admin_credentials().sign_in_token(now_s + 60).unwrap(),
+        ),
     ] {
-        assert_eq!(checker.check(&wrong, now_s), None, "{what}");
+        assert_eq!(verifier.check(&invalid_token, now_s), None, "{what}");
     }
 }
 
 /// A client that trusts the cluster's CA and has no certificate.
-fn anonymous(site: &Site) -> ClientConfig {
+fn anonymous_client(site: &Fixture) -> ClientConfig {
     let mut roots = rustls::RootCertStore::empty();
     roots
         .add(CertificateDer::from_pem_file(site.config.admin_authority()).unwrap())
@@ -250,7 +271,7 @@ fn anonymous(site: &Site) -> ClientConfig {
 
 #[test]
 fn tls_session_resumes_after_many_other_clients() {
-    let (site, _) = Site::bootstrapped();
+    let (site, _) = Fixture::bootstrapped();
     let server = tls::service_config(&site.config.service_certificate(site.config.node("n1").unwrap())).unwrap();
     let name = ServerName::try_from(site.config.service.names[0].to_string()).unwrap();
     let connect = |client| {
@@ -259,77 +280,85 @@ fn tls_session_resumes_after_many_other_clients() {
             .0
             .handshake_kind()
     };
-    let phone = anonymous(&site);
+    let phone = anonymous_client(&site);
     connect(phone.clone());
     // Open more sessions than rustls keeps in memory.
-    (0..300).for_each(|_| assert_eq!(connect(anonymous(&site)), Some(HandshakeKind::Full)));
+    (0..300).for_each(|_| assert_eq!(connect(anonymous_client(&site)), Some(HandshakeKind::Full)));
     assert_eq!(connect(phone), Some(HandshakeKind::Resumed));
 }
 
 #[test]
 fn a_client_without_a_certificate_is_refused() {
-    let (site, plan) = Site::bootstrapped();
-    let config = anonymous(&site);
-    let server = tls::node_server_config(&site.member("n2")).unwrap();
+    let (site, plan) = Fixture::bootstrapped();
+    let config = anonymous_client(&site);
+    let server = tls::node_server_config(&site.node_credentials("n2")).unwrap();
     let error = handshake(config, plan.node("n2").unwrap().id, server).err().unwrap();
     assert_eq!(error, rustls::Error::NoCertificatesPresented);
 }
 
 #[test]
 fn service_certificate_covers_service_names_but_no_member_names() {
-    let (site, plan) = Site::bootstrapped();
+    let (site, plan) = Fixture::bootstrapped();
     let node = site.config.node("n1").unwrap();
     let files = site.config.service_certificate(node);
     let names = &site.config.service.names;
     let now = SystemTime::now();
-    let left = check_service_certificate(&files, names, now).unwrap();
-    assert!(left > Duration::from_secs(820 * 86_400) && left < Duration::from_secs(826 * 86_400));
+    let validity_left = check_service_certificate(&files, names, now).unwrap();
+    assert!(validity_left > Duration::from_secs(820 * 86_400) && validity_left < Duration::from_secs(826 * 86_400));
     tls::service_config(&files).unwrap();
 
-    let elsewhere = [
+    let uncovered_names = [
         names.clone(),
         vec![mail_model::Domain::new("mail.example.org").unwrap()],
     ]
     .concat();
-    let wrong = check_service_certificate(&files, &elsewhere, now + Duration::from_secs(900 * 86_400)).unwrap_err();
-    let shown: Vec<String> = wrong.iter().map(ToString::to_string).collect();
-    assert_eq!(shown.len(), 2, "{shown:?}");
+    let errors =
+        check_service_certificate(&files, &uncovered_names, now + Duration::from_secs(900 * 86_400)).unwrap_err();
+    let messages: Vec<String> = errors.iter().map(ToString::to_string).collect();
+    assert_eq!(messages.len(), 2, "{messages:?}");
     assert!(
-        shown[0].ends_with("does not cover mail.example.org") && shown[1].ends_with("has expired"),
-        "{shown:?}"
+        messages[0].ends_with("does not cover mail.example.org") && messages[1].ends_with("has expired"),
+        "{messages:?}"
     );
-    let early = check_service_certificate(&files, names, now - Duration::from_secs(3 * 86_400)).unwrap_err();
-    assert!(early[0].to_string().ends_with("is not valid yet"));
-    let mixed = tls::CertificateFiles {
+    let not_yet_valid = check_service_certificate(&files, names, now - Duration::from_secs(3 * 86_400)).unwrap_err();
+    assert!(not_yet_valid[0].to_string().ends_with("is not valid yet"));
+    let mismatched_files = tls::CertificateFiles {
         key: node.node_certificate().key,
         ..files.clone()
     };
-    let wrong = check_service_certificate(&mixed, names, now).unwrap_err();
-    assert!(wrong.len() == 1 && wrong[0].to_string().contains("does not match the certificate"));
+    let errors = check_service_certificate(&mismatched_files, names, now).unwrap_err();
+    assert!(errors.len() == 1 && errors[0].to_string().contains("does not match the certificate"));
 
-    let posing = tls::Credentials::load(&files, &node.authority()).unwrap();
-    assert!(posing.node().is_err());
-    let posing = tls::node_server_config(&posing).unwrap();
+    let impostor = tls::Credentials::load(&files, &node.authority()).unwrap();
+    assert!(impostor.node().is_err());
+    let impostor = tls::node_server_config(&impostor).unwrap();
     let id = plan.node("n1").unwrap().id;
-    assert!(handshake(tls::node_client_config(&site.member("n2")).unwrap(), id, posing).is_err());
+    assert!(
+        handshake(
+            tls::node_client_config(&site.node_credentials("n2")).unwrap(),
+            id,
+            impostor
+        )
+        .is_err()
+    );
 }
 
 #[test]
 fn i15_a_certificate_that_lacks_the_name_of_a_role_fails_the_check() {
-    let with_imap_name = |site: &mut Site| {
+    let with_imap_name = |site: &mut Fixture| {
         let names = vec![mail_model::Domain::new("imap.example.org").unwrap()];
         site.config.service.role_names.insert(MailRole::Imap, names);
     };
-    let check_as_own = |site: &mut Site| {
+    let check_as_own = |site: &mut Fixture| {
         site.config.service.certificate = Some(site.config.service_certificate(&site.config.nodes[0]));
         site.config.check_certificate(SystemTime::now())
     };
-    let (mut before, _) = Site::bootstrapped();
+    let (mut before, _) = Fixture::bootstrapped();
     with_imap_name(&mut before);
-    let said = check_as_own(&mut before).unwrap_err().to_string();
-    assert!(said.contains("does not cover imap.example.org"), "{said}");
+    let error_text = check_as_own(&mut before).unwrap_err().to_string();
+    assert!(error_text.contains("does not cover imap.example.org"), "{error_text}");
 
-    let mut after = Site::new();
+    let mut after = Fixture::new();
     with_imap_name(&mut after);
     after.prepare(&[]).unwrap().write().unwrap();
     check_as_own(&mut after).unwrap();
@@ -337,51 +366,51 @@ fn i15_a_certificate_that_lacks_the_name_of_a_role_fails_the_check() {
 
 #[test]
 fn only_the_recovery_key_decrypts_the_ca_key() {
-    let site = Site::new();
-    let founding = site.prepare(&[]).unwrap();
-    let written = founding.recovery_key().to_string();
-    let plan = founding.write().unwrap();
-    let key: bootstrap::RecoveryKey = written.parse().unwrap();
-    let opened = key.open(plan.cluster, &plan.sealed_authority_key).unwrap();
-    let signer = rcgen::KeyPair::try_from(opened.as_slice()).unwrap();
+    let site = Fixture::new();
+    let planned_cluster = site.prepare(&[]).unwrap();
+    let key_text = planned_cluster.recovery_key().to_string();
+    let plan = planned_cluster.write().unwrap();
+    let key: bootstrap::RecoveryKey = key_text.parse().unwrap();
+    let ca_key_der = key.open(plan.cluster, &plan.sealed_authority_key).unwrap();
+    let signer = rcgen::KeyPair::try_from(ca_key_der.as_slice()).unwrap();
     let ca = fs::read_to_string(site.config.admin_authority()).unwrap();
     // A certificate signed with the decrypted key is accepted wherever the CA is trusted.
     let issuer = rcgen::Issuer::from_ca_cert_pem(&ca, signer).unwrap();
-    let own = rcgen::KeyPair::generate().unwrap();
+    let node_key = rcgen::KeyPair::generate().unwrap();
     let mut params = rcgen::CertificateParams::new(vec![tls::node_name(NodeId([5; 16]))]).unwrap();
     params.extended_key_usages = vec![rcgen::ExtendedKeyUsagePurpose::ServerAuth];
     let added = tls::CertificateFiles::named(site.dir.path(), "added");
-    fs::write(&added.chain, params.signed_by(&own, &issuer).unwrap().pem()).unwrap();
-    fs::write(&added.key, own.serialize_pem()).unwrap();
+    fs::write(&added.chain, params.signed_by(&node_key, &issuer).unwrap().pem()).unwrap();
+    fs::write(&added.key, node_key.serialize_pem()).unwrap();
     let added = tls::Credentials::load(&added, &site.config.admin_authority()).unwrap();
     let server = tls::node_server_config(&added).unwrap();
     handshake(
-        tls::node_client_config(&site.member("n1")).unwrap(),
+        tls::node_client_config(&site.node_credentials("n1")).unwrap(),
         NodeId([5; 16]),
         server,
     )
     .unwrap();
 
     let other = bootstrap::RecoveryKey::generate().unwrap();
-    let refused = other.open(plan.cluster, &plan.sealed_authority_key);
-    assert_eq!(refused, Err(bootstrap::RecoveryError::WrongKey));
+    let result = other.open(plan.cluster, &plan.sealed_authority_key);
+    assert_eq!(result, Err(bootstrap::RecoveryError::WrongKey));
 }
 
 #[test]
 fn every_node_has_the_plan_and_nobody_else_can_read_secrets() {
-    let (site, plan) = Site::bootstrapped();
+    let (site, plan) = Fixture::bootstrapped();
     assert_eq!((plan.nodes.len(), plan.groups.len()), (3, 5));
     for node in &site.config.nodes {
         assert_eq!(BootstrapPlan::load(&node.state_dir).unwrap(), plan);
         assert_eq!(mode(&node.state_dir), 0o700);
-        for (file, wanted) in [
+        for (file, expected_mode) in [
             ("founding.toml", 0o600),
             ("node.key", 0o600),
             ("service.key", 0o600),
             ("node.pem", 0o644),
             ("ca.pem", 0o644),
         ] {
-            assert_eq!(mode(&node.state_dir.join(file)), wanted, "{file}");
+            assert_eq!(mode(&node.state_dir.join(file)), expected_mode, "{file}");
         }
     }
     assert_eq!(
@@ -390,9 +419,9 @@ fn every_node_has_the_plan_and_nobody_else_can_read_secrets() {
     );
     // The CA key is never stored unencrypted: the only private keys are those in the named key files.
     for path in site.all_paths().iter().filter(|path| path.is_file()) {
-        let secret = fs::read_to_string(path).unwrap().contains("PRIVATE KEY");
+        let has_private_key = fs::read_to_string(path).unwrap().contains("PRIVATE KEY");
         assert_eq!(
-            secret,
+            has_private_key,
             path.extension().is_some_and(|end| end == "key"),
             "{}",
             path.display()
@@ -403,7 +432,7 @@ fn every_node_has_the_plan_and_nobody_else_can_read_secrets() {
 
 #[test]
 fn second_bootstrap_is_refused_and_changes_nothing() {
-    let (site, _) = Site::bootstrapped();
+    let (site, _) = Fixture::bootstrapped();
     let before: Vec<_> = site
         .all_paths()
         .iter()
@@ -428,18 +457,18 @@ fn second_bootstrap_is_refused_and_changes_nothing() {
 
 #[test]
 fn conflicting_files_are_reported_and_nothing_is_written() {
-    for (path, named) in [
+    for (path, expected_text) in [
         ("n2/node.key", "n2/node.key"),
         ("n2/node.key.new", "n2/node.key.new"),
         ("n3/shelf2/db", "n3/shelf2/db"),
     ] {
-        let site = Site::new();
+        let site = Fixture::new();
         let path = site.path(path);
         fs::create_dir_all(path.parent().unwrap()).unwrap();
         fs::write(&path, "precious").unwrap();
         let before = site.all_paths();
         let error = site.prepare(&[]).err().unwrap().to_string();
-        assert!(error.contains(named), "{error}");
+        assert!(error.contains(expected_text), "{error}");
         assert_eq!(site.all_paths(), before);
         assert_eq!(fs::read_to_string(&path).unwrap(), "precious");
     }
@@ -447,7 +476,7 @@ fn conflicting_files_are_reported_and_nothing_is_written() {
 
 #[test]
 fn shared_state_dir_is_refused_and_an_empty_one_is_restricted() {
-    let site = Site::new();
+    let site = Fixture::new();
     fs::create_dir_all(site.path("n1/lost+found")).unwrap();
     fs::write(site.path("n1/note"), "").unwrap();
     fs::set_permissions(site.path("n1"), fs::Permissions::from_mode(0o755)).unwrap();
@@ -463,23 +492,27 @@ fn shared_state_dir_is_refused_and_an_empty_one_is_restricted() {
 
 #[test]
 fn failed_bootstrap_leaves_no_files() {
-    let site = Site::new();
-    let founding = site.prepare(&[]).unwrap();
+    let site = Fixture::new();
+    let planned_cluster = site.prepare(&[]).unwrap();
     let before = site.all_paths();
-    let in_the_way = site.path("n3");
-    std::os::unix::fs::symlink(site.path("nowhere"), &in_the_way).unwrap();
-    assert!(founding.write().is_err());
-    fs::remove_file(&in_the_way).unwrap();
+    let obstacle = site.path("n3");
+    std::os::unix::fs::symlink(site.path("nowhere"), &obstacle).unwrap();
+    assert!(planned_cluster.write().is_err());
+    fs::remove_file(&obstacle).unwrap();
     assert_eq!(site.all_paths(), before);
 }
 
 #[test]
 fn files_of_remote_nodes_are_bundled() {
-    let site = Site::new();
-    let founding = site.prepare(&["n1".to_owned()]).unwrap();
-    let bundled: Vec<String> = founding.bundles().iter().map(|(name, _)| name.to_string()).collect();
+    let site = Fixture::new();
+    let planned_cluster = site.prepare(&["n1".to_owned()]).unwrap();
+    let bundled: Vec<String> = planned_cluster
+        .bundles()
+        .iter()
+        .map(|(name, _)| name.to_string())
+        .collect();
     assert_eq!(bundled, ["n2", "n3"]);
-    let plan = founding.write().unwrap();
+    let plan = planned_cluster.write().unwrap();
     assert!(site.path("n1/founding.toml").is_file() && !site.path("n2").exists());
     assert_eq!(BootstrapPlan::load(&site.path("bundles/n2")).unwrap(), plan);
     assert_eq!(mode(&site.path("bundles/n2")), 0o700);
@@ -488,7 +521,7 @@ fn files_of_remote_nodes_are_bundled() {
 
 #[test]
 fn multi_host_bootstrap_requires_naming_the_local_nodes() {
-    let mut site = Site::new();
+    let mut site = Fixture::new();
     site.config.nodes[1].host = "elsewhere".to_owned();
     assert!(matches!(site.prepare(&[]), Err(BootstrapError::SeveralMachines)));
     assert!(site.prepare(&["n1".to_owned()]).is_ok());
@@ -496,44 +529,47 @@ fn multi_host_bootstrap_requires_naming_the_local_nodes() {
 
 #[test]
 fn init_shows_a_valid_recovery_key_and_config_check_passes() {
-    let site = Site::new();
-    let checked = site.holdfast(&["config", "check"]);
-    let shown = String::from_utf8(checked.stdout).unwrap();
-    assert!(checked.status.success(), "{shown}");
+    let site = Fixture::new();
+    let check_output = site.holdfast(&["config", "check"]);
+    let stdout = String::from_utf8(check_output.stdout).unwrap();
+    assert!(check_output.status.success(), "{stdout}");
     assert!(
-        shown.contains("3 nodes, 6 shelves, 4 mail groups with 3 replicas each"),
-        "{shown}"
+        stdout.contains("3 nodes, 6 shelves, 4 mail groups with 3 replicas each"),
+        "{stdout}"
     );
 
-    let made = site.holdfast_with_stdin("", &["init"]);
-    let shown = String::from_utf8(made.stdout).unwrap();
-    assert!(made.status.success(), "{shown}");
+    let init_output = site.holdfast_with_stdin("", &["init"]);
+    let stdout = String::from_utf8(init_output.stdout).unwrap();
+    assert!(init_output.status.success(), "{stdout}");
     let plan = BootstrapPlan::load(&site.path("n1")).unwrap();
-    assert!(shown.contains(&plan.cluster.to_string()), "{shown}");
+    assert!(stdout.contains(&plan.cluster.to_string()), "{stdout}");
     assert!(
-        shown.contains("default quota: 10.0 GiB; time zone: Asia/Tokyo;"),
-        "{shown}"
+        stdout.contains("default quota: 10.0 GiB; time zone: Asia/Tokyo;"),
+        "{stdout}"
     );
     assert_eq!(plan.policy.unwrap().default_quota_bytes, Some(10 << 30));
-    let keys: Vec<bootstrap::RecoveryKey> = shown.lines().filter_map(|line| line.parse().ok()).collect();
-    assert_eq!(keys.len(), 1, "{shown}");
+    let keys: Vec<bootstrap::RecoveryKey> = stdout.lines().filter_map(|line| line.parse().ok()).collect();
+    assert_eq!(keys.len(), 1, "{stdout}");
     keys[0].open(plan.cluster, &plan.sealed_authority_key).unwrap();
 
-    let again = site.holdfast(&["init"]);
-    let told = String::from_utf8(again.stderr).unwrap();
-    assert!(!again.status.success() && again.stdout.is_empty(), "{told}");
+    let second_init = site.holdfast(&["init"]);
+    let stderr = String::from_utf8(second_init.stderr).unwrap();
     assert!(
-        told.starts_with("holdfast: the cluster was not created: these exist already"),
-        "{told}"
+        !second_init.status.success() && second_init.stdout.is_empty(),
+        "{stderr}"
+    );
+    assert!(
+        stderr.starts_with("holdfast: the cluster was not created: these files exist already"),
+        "{stderr}"
     );
 }
 
 #[test]
 fn check_says_which_loss_would_not_be_survived() {
     let warnings = |nodes, shelves| {
-        let site = Site::of(nodes, shelves);
-        let shown = String::from_utf8(site.holdfast(&["config", "check"]).stdout).unwrap();
-        shown
+        let site = Fixture::with_size(nodes, shelves);
+        let stdout = String::from_utf8(site.holdfast(&["config", "check"]).stdout).unwrap();
+        stdout
             .lines()
             .filter(|line| line.starts_with("warning: "))
             .map(str::to_owned)
@@ -553,46 +589,46 @@ fn check_says_which_loss_would_not_be_survived() {
 
 #[test]
 fn check_warns_of_an_mta_sts_policy_without_a_public_certificate() {
-    let site = Site::of(3, 1);
+    let site = Fixture::with_size(3, 1);
     let text = fs::read_to_string(&site.config.file).unwrap();
     for (domains, has_warning) in [("['demo.test']", false), ("['example.org']", true)] {
         fs::write(&site.config.file, text.replacen("[\"demo.test\"]", domains, 1)).unwrap();
-        let checked = site.holdfast(&["config", "check"]);
-        assert!(checked.status.success());
-        let shown = String::from_utf8(checked.stdout).unwrap();
+        let check_output = site.holdfast(&["config", "check"]);
+        assert!(check_output.status.success());
+        let stdout = String::from_utf8(check_output.stdout).unwrap();
         assert_eq!(
-            shown.contains("warning: other servers cannot fetch the MTA-STS policy"),
+            stdout.contains("warning: other servers cannot fetch the MTA-STS policy"),
             has_warning,
-            "{shown}"
+            "{stdout}"
         );
     }
 }
 
 #[test]
 fn config_check_reports_all_errors_and_differences_from_the_plan() {
-    let (site, _) = Site::bootstrapped();
+    let (site, _) = Fixture::bootstrapped();
     let text = fs::read_to_string(&site.config.file).unwrap();
     let renamed = text.replacen("name = \"shelf2\"", "name = \"shelf9\"", 1);
     fs::write(&site.config.file, renamed).unwrap();
-    let shown = String::from_utf8(site.holdfast(&["config", "check"]).stdout).unwrap();
+    let stdout = String::from_utf8(site.holdfast(&["config", "check"]).stdout).unwrap();
     assert!(
-        shown.contains("warning: shelf n1/shelf9 is only in the file"),
-        "{shown}"
+        stdout.contains("warning: shelf n1/shelf9 is only in the file"),
+        "{stdout}"
     );
 
     fs::write(&site.config.file, text.replacen("groups = 4", "groups = 32", 1)).unwrap();
-    let shown = String::from_utf8(site.holdfast(&["config", "check"]).stdout).unwrap();
+    let stdout = String::from_utf8(site.holdfast(&["config", "check"]).stdout).unwrap();
     assert!(
-        shown.contains("the cluster was bootstrapped with 4 mail groups"),
-        "{shown}"
+        stdout.contains("the cluster was bootstrapped with 4 mail groups"),
+        "{stdout}"
     );
 
-    let certified = text.replacen("[service]", "[service]\ncertificate = \"no.pem\"\nkey = \"no.key\"", 1);
-    fs::write(&site.config.file, certified).unwrap();
-    let told = String::from_utf8(site.holdfast(&["config", "check"]).stderr).unwrap();
+    let with_certificate = text.replacen("[service]", "[service]\ncertificate = \"no.pem\"\nkey = \"no.key\"", 1);
+    fs::write(&site.config.file, with_certificate).unwrap();
+    let stderr = String::from_utf8(site.holdfast(&["config", "check"]).stderr).unwrap();
     assert!(
-        told.contains("cluster.toml: service: certificate: read certificate from") && told.contains("no.pem"),
-        "{told}"
+        stderr.contains("cluster.toml: service: certificate: read certificate from") && stderr.contains("no.pem"),
+        "{stderr}"
     );
 
     fs::write(
@@ -602,20 +638,20 @@ fn config_check_reports_all_errors_and_differences_from_the_plan() {
     )
     .unwrap();
     let checked = site.holdfast(&["config", "check"]);
-    let told = String::from_utf8(checked.stderr).unwrap();
-    assert!(!checked.status.success() && told.lines().count() > 2, "{told}");
+    let stderr = String::from_utf8(checked.stderr).unwrap();
+    assert!(!checked.status.success() && stderr.lines().count() > 2, "{stderr}");
     assert!(
-        told.contains("cluster.toml:4: cluster: name: \"De mo\" is not a name"),
-        "{told}"
+        stderr.contains("cluster.toml:4: cluster: name: \"De mo\" is not a name"),
+        "{stderr}"
     );
     assert!(
-        told.contains("node n1 is on 127.0.0.1 too, and uses the same 14 ports"),
-        "{told}"
+        stderr.contains("node n1 is on 127.0.0.1 too, and uses the same 14 ports"),
+        "{stderr}"
     );
 }
 
 /// Runs a command on the state directory of n1, with a recovery key as a user would type it.
-fn make(site: &Site, recovery_key: &str, args: &[&str]) -> Result<(), String> {
+fn run_with_recovery_key(site: &Fixture, recovery_key: &str, args: &[&str]) -> Result<(), String> {
     let from = &site.config.node("n1").unwrap().state_dir;
     let args = [args, &["--from", from.to_str().unwrap()]].concat();
     let output = site.holdfast_with_stdin(&format!("{recovery_key}\n"), &args);
@@ -626,53 +662,60 @@ fn make(site: &Site, recovery_key: &str, args: &[&str]) -> Result<(), String> {
     }
 }
 
-fn issue(site: &Site, recovery_key: &str, args: &[&str]) -> Result<(), String> {
-    make(site, recovery_key, &[&["ca", "issue"], args].concat())
+fn issue(site: &Fixture, recovery_key: &str, args: &[&str]) -> Result<(), String> {
+    run_with_recovery_key(site, recovery_key, &[&["ca", "issue"], args].concat())
 }
 
 #[test]
 fn bare_directory_name_is_relative_to_the_current_directory() {
-    let site = Site::new();
-    let founding = site.prepare(&[]).unwrap();
-    let key = founding.recovery_key().to_string();
-    founding.write().unwrap();
+    let site = Fixture::new();
+    let planned_cluster = site.prepare(&[]).unwrap();
+    let key = planned_cluster.recovery_key().to_string();
+    planned_cluster.write().unwrap();
     issue(&site, &key, &["--admin", "ann", "--out", "new-admin"]).unwrap();
     assert!(site.dir.path().join("new-admin/admin.pem").is_file());
 }
 
 #[test]
 fn i04_restored_node_keeps_its_identity() {
-    let site = Site::new();
-    let founding = site.prepare(&[]).unwrap();
-    let key = founding.recovery_key().to_string();
-    let plan = founding.write().unwrap();
+    let site = Fixture::new();
+    let planned_cluster = site.prepare(&[]).unwrap();
+    let key = planned_cluster.recovery_key().to_string();
+    let plan = planned_cluster.write().unwrap();
     let node = site.config.node("n2").unwrap();
     // The test has not reserved the ports in this cluster file, so the tool must not connect to them.
     let restore = ["node", "restore", "n2", "--new-shelf", "shelf2", "--accept-risk"];
-    let in_the_way = make(&site, &key, &restore).unwrap_err();
-    assert!(in_the_way.contains("has the files of n2 already"), "{in_the_way}");
+    let conflict_error = run_with_recovery_key(&site, &key, &restore).unwrap_err();
+    assert!(
+        conflict_error.contains("has the files of n2 already"),
+        "{conflict_error}"
+    );
 
     fs::remove_dir_all(&node.state_dir).unwrap();
-    let taken = &node.shelves[1].path;
-    fs::create_dir_all(taken).unwrap();
+    let shelf_dir = &node.shelves[1].path;
+    fs::create_dir_all(shelf_dir).unwrap();
     fs::set_permissions(&node.state_dir, fs::Permissions::from_mode(0o700)).unwrap();
-    fs::write(taken.join("mail"), "somebody's").unwrap();
+    fs::write(shelf_dir.join("mail"), "somebody's").unwrap();
     let before = site.all_paths();
-    let not_empty = make(&site, &key, &restore).unwrap_err();
-    assert!(not_empty.contains("shelf2/mail"), "{not_empty}");
-    let unknown = make(&site, &key, &["node", "restore", "n2", "--new-shelf", "shelf9"]).unwrap_err();
-    assert!(unknown.contains("node n2 has no shelf shelf9"), "{unknown}");
+    let not_empty_error = run_with_recovery_key(&site, &key, &restore).unwrap_err();
+    assert!(not_empty_error.contains("shelf2/mail"), "{not_empty_error}");
+    let unknown_shelf_error =
+        run_with_recovery_key(&site, &key, &["node", "restore", "n2", "--new-shelf", "shelf9"]).unwrap_err();
+    assert!(
+        unknown_shelf_error.contains("node n2 has no shelf shelf9"),
+        "{unknown_shelf_error}"
+    );
     assert_eq!(site.all_paths(), before);
 
-    fs::remove_file(taken.join("mail")).unwrap();
-    make(&site, &key, &restore).unwrap();
+    fs::remove_file(shelf_dir.join("mail")).unwrap();
+    run_with_recovery_key(&site, &key, &restore).unwrap();
     assert_eq!(BootstrapPlan::load(&node.state_dir).unwrap(), plan);
     assert!(node.state_dir.join("shelves-made").exists() && !node.shelves[0].path.exists());
     let id = plan.node("n2").unwrap().id;
     let (client, _) = handshake(
-        tls::node_client_config(&site.member("n1")).unwrap(),
+        tls::node_client_config(&site.node_credentials("n1")).unwrap(),
         id,
-        tls::node_server_config(&site.member("n2")).unwrap(),
+        tls::node_server_config(&site.node_credentials("n2")).unwrap(),
     )
     .unwrap();
     assert_eq!(tls::peer_node(client.peer_certificates().unwrap()).unwrap(), id);
@@ -680,10 +723,10 @@ fn i04_restored_node_keeps_its_identity() {
 
 #[test]
 fn reissued_certificates_identify_the_same_members() {
-    let site = Site::new();
-    let founding = site.prepare(&[]).unwrap();
-    let recovery_key = founding.recovery_key().to_string();
-    let plan = founding.write().unwrap();
+    let site = Fixture::new();
+    let planned_cluster = site.prepare(&[]).unwrap();
+    let recovery_key = planned_cluster.recovery_key().to_string();
+    let plan = planned_cluster.write().unwrap();
     for (args, name) in [
         (&["--node", "n2"][..], "node"),
         (&["--admin", "ann"], "admin"),
@@ -693,25 +736,28 @@ fn reissued_certificates_identify_the_same_members() {
         let args = [args, &["--out", out.to_str().unwrap()]].concat();
         issue(&site, &recovery_key.to_lowercase(), &args).unwrap();
         assert_eq!(mode(&out.join(format!("{name}.key"))), 0o600);
-        let again = issue(&site, &recovery_key, &args).unwrap_err();
-        assert!(again.contains("exist already and are not overwritten"), "{again}");
+        let second_issue_error = issue(&site, &recovery_key, &args).unwrap_err();
+        assert!(
+            second_issue_error.contains("exist already and are not overwritten"),
+            "{second_issue_error}"
+        );
     }
-    let at = |name: &str| {
+    let load_issued = |name: &str| {
         let files = tls::CertificateFiles::named(&site.path("new").join(name), name);
         tls::Credentials::load(&files, &site.path("new").join(name).join("ca.pem")).unwrap()
     };
     let id = plan.node("n2").unwrap().id;
     let (_, server) = handshake(
-        tls::admin_client_config(&at("admin")).unwrap(),
+        tls::admin_client_config(&load_issued("admin")).unwrap(),
         id,
-        tls::admin_server_config(&at("node")).unwrap(),
+        tls::admin_server_config(&load_issued("node")).unwrap(),
     )
     .unwrap();
     assert_eq!(tls::peer_admin(server.peer_certificates().unwrap()).unwrap(), "ann");
     let (client, _) = handshake(
-        tls::node_client_config(&site.member("n1")).unwrap(),
+        tls::node_client_config(&site.node_credentials("n1")).unwrap(),
         id,
-        tls::node_server_config(&at("node")).unwrap(),
+        tls::node_server_config(&load_issued("node")).unwrap(),
     )
     .unwrap();
     assert_eq!(tls::peer_node(client.peer_certificates().unwrap()).unwrap(), id);
@@ -721,18 +767,18 @@ fn reissued_certificates_identify_the_same_members() {
 
 #[test]
 fn wrong_recovery_key_is_reported_and_issues_nothing() {
-    let (site, _) = Site::bootstrapped();
+    let (site, _) = Fixture::bootstrapped();
     let out = site.path("new");
     let args = ["--node", "n2", "--out", out.to_str().unwrap()];
     let other = bootstrap::RecoveryKey::generate().unwrap().to_string();
-    let misread = other.replacen(|c| c != '-', if other.starts_with('X') { "Y" } else { "X" }, 1);
+    let mistyped = other.replacen(|c| c != '-', if other.starts_with('X') { "Y" } else { "X" }, 1);
     let before = site.all_paths();
-    for (key, told) in [
+    for (key, expected_text) in [
         (
             other.as_str(),
             "the recovery key does not open the key of this cluster's CA",
         ),
-        (&misread, "one of them was misread"),
+        (&mistyped, "a character was mistyped"),
         (
             "ABCD",
             "a recovery key has 36 characters besides dashes and spaces, this has 4",
@@ -740,21 +786,21 @@ fn wrong_recovery_key_is_reported_and_issues_nothing() {
         ("", "no recovery key on standard input"),
     ] {
         let error = issue(&site, key, &args).unwrap_err();
-        assert!(error.contains(told), "{error}");
+        assert!(error.contains(expected_text), "{error}");
     }
-    let unknown = issue(&site, &other, &["--node", "n9", "--out", "x"]).unwrap_err();
-    assert!(unknown.contains("has no node n9"), "{unknown}");
+    let unknown_node_error = issue(&site, &other, &["--node", "n9", "--out", "x"]).unwrap_err();
+    assert!(unknown_node_error.contains("has no node n9"), "{unknown_node_error}");
     assert_eq!(site.all_paths(), before);
 }
 
 #[test]
 fn expired_node_and_admin_certificates_are_rejected() {
-    let (site, plan) = Site::bootstrapped();
+    let (site, plan) = Fixture::bootstrapped();
     let id = plan.node("n1").unwrap().id;
     let name = &site.config.name;
     // The CA is valid for longer than the certificates that it issues.
-    let then = SystemTime::now() - Duration::from_secs(11 * 365 * 86_400);
-    let authority = bootstrap::Authority::generate(name, then).unwrap();
+    let long_ago = SystemTime::now() - Duration::from_secs(11 * 365 * 86_400);
+    let authority = bootstrap::Authority::generate(name, long_ago).unwrap();
     let credentials = |file: &str, issued: bootstrap::IssuedCertificate| {
         let files = tls::CertificateFiles::named(site.dir.path(), file);
         fs::write(&files.chain, issued.certificate_pem).unwrap();
@@ -766,27 +812,27 @@ fn expired_node_and_admin_certificates_are_rejected() {
     let now = SystemTime::now();
     let node = credentials("good-node", authority.node(id, "127.0.0.1", None, now).unwrap());
     let admin = |when| credentials("admin-then", authority.admin(name, when).unwrap());
-    let reach = |admin: &tls::Credentials, node: &tls::Credentials| {
+    let connect = |admin: &tls::Credentials, node: &tls::Credentials| {
         let server = tls::admin_server_config(node).unwrap();
         handshake(tls::admin_client_config(admin).unwrap(), id, server).map(drop)
     };
-    reach(&admin(now), &node).unwrap();
-    let refused = reach(&admin(then), &node).unwrap_err();
-    assert!(refused.to_string().contains("expired"), "{refused}");
-    let old_node = credentials("old-node", authority.node(id, "127.0.0.1", None, then).unwrap());
-    let refused = reach(&admin(now), &old_node).unwrap_err();
-    assert!(refused.to_string().contains("expired"), "{refused}");
+    connect(&admin(now), &node).unwrap();
+    let error = connect(&admin(long_ago), &node).unwrap_err();
+    assert!(error.to_string().contains("expired"), "{error}");
+    let old_node = credentials("old-node", authority.node(id, "127.0.0.1", None, long_ago).unwrap());
+    let error = connect(&admin(now), &old_node).unwrap_err();
+    assert!(error.to_string().contains("expired"), "{error}");
 }
 
 #[test]
 fn new_certificate_supersedes_registered_key_despite_slow_clock() {
-    let (site, plan) = Site::bootstrapped();
+    let (site, plan) = Fixture::bootstrapped();
     let (id, now) = (plan.node("n1").unwrap().id, SystemTime::now());
     let authority = bootstrap::Authority::generate(&site.config.name, now).unwrap();
-    let entry = |entered: Option<&KeyEntry>, when| {
-        let issued = authority.node(id, "127.0.0.1", entered, when).unwrap();
+    let entry = |registered_key: Option<&KeyEntry>, when| {
+        let issued = authority.node(id, "127.0.0.1", registered_key, when).unwrap();
         let chain = [PemObject::from_pem_slice(issued.certificate_pem.as_bytes()).unwrap()];
-        Lineage::of(&chain).unwrap().entry()
+        Lineage::from_chain(&chain).unwrap().entry()
     };
     let first = entry(None, now);
     assert!(entry(None, now + Duration::from_millis(1)).rank() > first.rank());

@@ -20,15 +20,17 @@ use serde::Serialize;
 use serde_json::Value;
 
 /// Shell words that may precede a command on a line. `COMMAND_TERMINATORS` has the words that end a command.
-const BEFORE: [&str; 8] = ["", "|", "||", "&&", "until", "if", "do", "then"];
-const AFTER: [&str; 7] = ["|", "||", "&&", "<", ">", "#", "\\|"];
+const COMMAND_PREFIXES: [&str; 8] = ["", "|", "||", "&&", "until", "if", "do", "then"];
+const COMMAND_TERMINATORS: [&str; 7] = ["|", "||", "&&", "<", ">", "#", "\\|"];
 
 /// Every command with its full name, the tool itself first.
 fn commands() -> Vec<(String, Command)> {
     fn add(name: String, command: &Command, all: &mut Vec<(String, Command)>) {
         all.push((name.clone(), command.clone()));
-        let below = command.get_subcommands().filter(|below| below.get_name() != "help");
-        below.for_each(|below| add(format!("{name} {}", below.get_name()), below, all));
+        let subcommand = command
+            .get_subcommands()
+            .filter(|subcommand| subcommand.get_name() != "help");
+        subcommand.for_each(|subcommand| add(format!("{name} {}", subcommand.get_name()), subcommand, all));
     }
     let mut tool = Cli::command().term_width(100);
     tool.build();
@@ -46,75 +48,77 @@ fn examples(command: &Command) -> Vec<String> {
 }
 
 /// The words that a shell would pass to `holdfast` on this line; empty if the line does not call `holdfast`.
-fn words(line: &str) -> Vec<String> {
+fn shell_words(line: &str) -> Vec<String> {
     let (mut words, mut word, mut quoted) = (Vec::new(), String::new(), false);
-    for letter in line.chars() {
-        match letter {
+    for character in line.chars() {
+        match character {
             '\'' => quoted = !quoted,
             ' ' if !quoted => words.push(std::mem::take(&mut word)),
-            letter => word.push(letter),
+            character => word.push(character),
         }
     }
     words.push(word);
-    let is_called = |at: &usize| words[*at] == "holdfast" && (*at == 0 || BEFORE.contains(&words[at - 1].as_str()));
-    let Some(from) = (0..words.len()).find(is_called) else {
+    let is_called = |index: &usize| {
+        words[*index] == "holdfast" && (*index == 0 || COMMAND_PREFIXES.contains(&words[index - 1].as_str()))
+    };
+    let Some(start_index) = (0..words.len()).find(is_called) else {
         return Vec::new();
     };
-    let mut called = Vec::new();
-    for word in words.split_off(from) {
+    let mut arguments = Vec::new();
+    for word in words.split_off(start_index) {
         let is_redirected = ["</", ">/", "2>"].iter().any(|start| word.starts_with(start));
-        if is_redirected || word.is_empty() || AFTER.contains(&word.as_str()) {
+        if is_redirected || word.is_empty() || COMMAND_TERMINATORS.contains(&word.as_str()) {
             break;
         }
-        called.push(word.trim_end_matches(';').to_owned());
+        arguments.push(word.trim_end_matches(';').to_owned());
         if word.ends_with(';') {
             break;
         }
     }
-    called
+    arguments
 }
 
 #[test]
 fn every_command_has_a_valid_example() {
-    let mut wrong = Vec::new();
+    let mut failures = Vec::new();
     for (name, command) in commands() {
         let examples = examples(&command);
         if examples.is_empty() {
-            wrong.push(format!("{name}: no example"));
+            failures.push(format!("{name}: no example"));
         }
         for example in examples {
-            let words = words(&example);
-            let called = words.join(" ");
+            let words = shell_words(&example);
+            let command_line = words.join(" ");
             if let Err(error) = Cli::try_parse_from(&words) {
-                wrong.push(format!("{name}: {example:?} is refused: {error}"));
+                failures.push(format!("{name}: {example:?} is refused: {error}"));
             }
             // An example must show the command that it belongs to, ignoring global options.
-            let shows = name
+            let shows_command = name
                 .split(' ')
                 .skip(1)
                 .all(|part| words.iter().any(|word| word == part));
-            if !shows || !called.starts_with("holdfast ") {
-                wrong.push(format!("{name}: {example:?} is about something else"));
+            if !shows_command || !command_line.starts_with("holdfast ") {
+                failures.push(format!("{name}: {example:?} is about something else"));
             }
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 #[test]
 fn every_option_and_argument_is_explained() {
-    let mut silent = Vec::new();
+    let mut undocumented = Vec::new();
     for (name, command) in commands() {
         for argument in command.get_arguments() {
             if argument.get_help().is_none() {
-                silent.push(format!("{name}: {}", argument.get_id()));
+                undocumented.push(format!("{name}: {}", argument.get_id()));
             }
         }
         if command.get_about().is_none() {
-            silent.push(name);
+            undocumented.push(name);
         }
     }
-    assert!(silent.is_empty(), "{silent:?}");
+    assert!(undocumented.is_empty(), "{undocumented:?}");
 }
 
 fn root() -> PathBuf {
@@ -123,11 +127,11 @@ fn root() -> PathBuf {
 
 /// README.md and everything below docs, by path.
 fn pages() -> Vec<(String, String)> {
-    let (mut pages, mut left) = (vec![root().join("README.md")], vec![root().join("docs")]);
-    while let Some(dir) = left.pop() {
+    let (mut pages, mut pending_dirs) = (vec![root().join("README.md")], vec![root().join("docs")]);
+    while let Some(dir) = pending_dirs.pop() {
         for entry in fs::read_dir(dir).unwrap() {
             let path = entry.unwrap().path();
-            if path.is_dir() { &mut left } else { &mut pages }.push(path);
+            if path.is_dir() { &mut pending_dirs } else { &mut pages }.push(path);
         }
     }
     let read = |path: PathBuf| (path.display().to_string(), fs::read_to_string(path).unwrap());
@@ -136,12 +140,12 @@ fn pages() -> Vec<(String, String)> {
 
 /// The commands on a page: lines of its code blocks, and inline code. The flag is true for a block line.
 fn commands_on_page(page: &str) -> Vec<(String, bool)> {
-    let (mut typed, mut text, mut is_code) = (Vec::new(), String::new(), false);
+    let (mut snippets, mut text, mut is_code) = (Vec::new(), String::new(), false);
     for line in page.lines() {
         if line.trim_start().starts_with("```") {
             is_code = !is_code;
         } else if is_code {
-            typed.push((line.to_owned(), true));
+            snippets.push((line.to_owned(), true));
         } else {
             text.push_str(line);
             text.push('\n');
@@ -150,21 +154,21 @@ fn commands_on_page(page: &str) -> Vec<(String, bool)> {
     // Parse each paragraph separately, so that a stray backquote affects no other paragraph.
     for paragraph in text.split("\n\n") {
         let codes = paragraph.split('`').skip(1).step_by(2);
-        typed.extend(codes.map(|code| (code.replace('\n', " "), false)));
+        snippets.extend(codes.map(|code| (code.replace('\n', " "), false)));
     }
-    typed
+    snippets
 }
 
 #[test]
 fn every_documented_command_parses() {
-    let (mut seen, mut wrong) = (0, Vec::new());
+    let (mut checked_count, mut failures) = (0, Vec::new());
     for (path, page) in pages() {
         for (code, is_line) in commands_on_page(&page) {
-            let words = words(&code.replace('"', ""));
+            let words = shell_words(&code.replace('"', ""));
             if words.is_empty() || !(is_line || code.starts_with("holdfast ")) {
                 continue;
             }
-            seen += 1;
+            checked_count += 1;
             let Err(error) = Cli::try_parse_from(&words) else {
                 continue;
             };
@@ -177,30 +181,30 @@ fn every_documented_command_parses() {
                         | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand
                 );
             if !is_name && !matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) {
-                wrong.push(format!("{path}: {code}: {error}"));
+                failures.push(format!("{path}: {code}: {error}"));
             }
         }
     }
-    assert!(seen > 100, "the pages have more commands than {seen}");
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(checked_count > 100, "the pages have more commands than {checked_count}");
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 /// The page on JSON and exit statuses.
-fn page() -> String {
+fn exit_codes_page() -> String {
     fs::read_to_string(root().join("docs/admin/json-and-exit-codes.md")).unwrap()
 }
 
 #[test]
 fn every_exit_status_is_documented() {
-    let page = page();
+    let page = exit_codes_page();
     let (_, statuses) = page.split_once("## Exit statuses\n").unwrap();
     let (statuses, _) = statuses.split_once("\n## ").unwrap();
     for (name, command) in commands() {
         let help = command.get_after_help().map(ToString::to_string).unwrap_or_default();
-        let Some((_, told)) = help.split_once("Exit status") else {
+        let Some((_, status_text)) = help.split_once("Exit status") else {
             continue;
         };
-        let numbers = told.split(|letter: char| !letter.is_ascii_digit());
+        let numbers = status_text.split(|character: char| !character.is_ascii_digit());
         for number in numbers.filter(|number| !number.is_empty()) {
             assert!(statuses.contains(&format!("\n| {number} | ")), "{name}: {number}");
         }
@@ -210,15 +214,15 @@ fn every_exit_status_is_documented() {
 }
 
 /// Collects the keys of a value, at any depth.
-fn keys(value: &Value, all: &mut BTreeSet<String>) {
+fn collect_keys(value: &Value, found_keys: &mut BTreeSet<String>) {
     match value {
         Value::Object(fields) => {
             for (key, value) in fields {
-                all.insert(key.clone());
-                keys(value, all);
+                found_keys.insert(key.clone());
+                collect_keys(value, found_keys);
             }
         }
-        Value::Array(values) => values.iter().for_each(|value| keys(value, all)),
+        Value::Array(values) => values.iter().for_each(|value| collect_keys(value, found_keys)),
         _ => {}
     }
 }
@@ -226,17 +230,17 @@ fn keys(value: &Value, all: &mut BTreeSet<String>) {
 /// Fails unless the page has every key of `value` in the row of `command`, or in the section that the row refers to.
 #[track_caller]
 pub(super) fn assert_documented(command: &str, value: &impl Serialize) {
-    let page = page();
+    let page = exit_codes_page();
     let (_, json) = page.split_once("\n## JSON\n").unwrap();
     let (rows, status) = json.split_once("\n### `status`\n").unwrap();
     let row = rows.lines().find(|line| line.starts_with(&format!("| {command} | ")));
     let row = row.unwrap_or_else(|| panic!("no row for {command}"));
     let section = if command == "`status`" { status } else { "" };
-    let mut all = BTreeSet::new();
-    keys(&serde_json::to_value(value).unwrap(), &mut all);
-    assert!(!all.is_empty());
-    let is_there = |key: &&String| [row, section].iter().any(|text| text.contains(&format!("`{key}`")));
-    let missing: Vec<_> = all.iter().filter(|key| !is_there(key)).collect();
+    let mut json_keys = BTreeSet::new();
+    collect_keys(&serde_json::to_value(value).unwrap(), &mut json_keys);
+    assert!(!json_keys.is_empty());
+    let is_documented = |key: &&String| [row, section].iter().any(|text| text.contains(&format!("`{key}`")));
+    let missing: Vec<_> = json_keys.iter().filter(|key| !is_documented(key)).collect();
     assert!(missing.is_empty(), "{command} lacks {missing:?}");
 }
 
@@ -502,7 +506,7 @@ fn the_fields_of_an_upgrade_are_documented() {
         groups: vec![],
         next: None,
     };
-    let levels = LevelStatus::of(&cluster, directory);
+    let levels = LevelStatus::new(&cluster, directory);
     assert!(levels.next.is_some());
     assert_documented("`upgrade status`, `upgrade finish`", &levels);
 }
@@ -589,13 +593,13 @@ fn json(output: &Output) -> Value {
 #[test]
 fn offline_commands_print_json_as_documented() {
     let site = site();
-    let checked = json(&holdfast(&site, &["config", "check", "--json"]));
-    assert_eq!(checked["shelves"], 4);
-    assert_documented("`config check`", &checked);
+    let check_json = json(&holdfast(&site, &["config", "check", "--json"]));
+    assert_eq!(check_json["shelves"], 4);
+    assert_documented("`config check`", &check_json);
 
-    let founded = json(&holdfast(&site, &["init", "--node", "n1", "--json"]));
-    assert_eq!(founded["carry"][0]["node"], "n2");
-    assert_documented("`init`", &founded);
+    let init_json = json(&holdfast(&site, &["init", "--node", "n1", "--json"]));
+    assert_eq!(init_json["carry"][0]["node"], "n2");
+    assert_documented("`init`", &init_json);
 
     let from = site.path().join("n1");
     let out = site.path().join("new");
@@ -609,7 +613,7 @@ fn offline_commands_print_json_as_documented() {
         "--out",
         out.to_str().unwrap(),
     ];
-    let mut issuing = Process::new(env!("CARGO_BIN_EXE_holdfast"))
+    let mut issue_process = Process::new(env!("CARGO_BIN_EXE_holdfast"))
         .arg("--dir")
         .arg(site.path())
         .args(issue)
@@ -617,13 +621,13 @@ fn offline_commands_print_json_as_documented() {
         .stdout(std::process::Stdio::piped())
         .spawn()
         .unwrap();
-    let key = founded["recovery_key"].as_str().unwrap();
-    std::io::Write::write_all(&mut issuing.stdin.take().unwrap(), key.as_bytes()).unwrap();
-    assert_documented("`ca issue`", &json(&issuing.wait_with_output().unwrap()));
+    let key = init_json["recovery_key"].as_str().unwrap();
+    std::io::Write::write_all(&mut issue_process.stdin.take().unwrap(), key.as_bytes()).unwrap();
+    assert_documented("`ca issue`", &json(&issue_process.wait_with_output().unwrap()));
 
     let pages = site.path().join("man");
-    let written = json(&holdfast(&site, &["man", "--json", "--out", pages.to_str().unwrap()]));
-    assert_documented("`man`", &written);
+    let man_json = json(&holdfast(&site, &["man", "--json", "--out", pages.to_str().unwrap()]));
+    assert_documented("`man`", &man_json);
     for (name, _) in commands() {
         let page = pages.join(format!("{}.1", name.replace(' ', "-")));
         let page = fs::read_to_string(&page).unwrap_or_else(|error| panic!("{}: {error}", page.display()));
@@ -634,28 +638,34 @@ fn offline_commands_print_json_as_documented() {
 #[test]
 fn config_show_lists_all_settings_and_limits_with_their_source() {
     let site = site();
-    let shown = json(&holdfast(&site, &["config", "show", "--json"]));
-    assert_documented("`config show`", &shown);
+    let report = json(&holdfast(&site, &["config", "show", "--json"]));
+    assert_documented("`config show`", &report);
     assert_documented("`config show`", &LimitRow::from(cli::limits::table().remove(0)));
-    let of = |key: &str| {
-        let rows = shown["settings"].as_array().unwrap();
+    let setting_row = |key: &str| {
+        let rows = report["settings"].as_array().unwrap();
         let row = rows
             .iter()
             .find(|row| row["key"] == key)
             .unwrap_or_else(|| panic!("no {key}"));
         (row["value"].clone(), row["from"].clone())
     };
-    assert_eq!(of("cluster: groups"), (Value::from("2"), Value::from("line 5")));
     assert_eq!(
-        of("limits: delivery_log_days"),
+        setting_row("cluster: groups"),
+        (Value::from("2"), Value::from("line 5"))
+    );
+    assert_eq!(
+        setting_row("limits: delivery_log_days"),
         (Value::from("30"), Value::from("default"))
     );
-    let limits = shown["limits"].as_array().unwrap();
-    let own = limits
+    let limits = report["limits"].as_array().unwrap();
+    let tool_limit = limits
         .iter()
         .find(|limit| limit["part"] == "cli" && limit["name"] == "CONNECT_WITHIN")
         .unwrap();
-    assert_eq!((&own["value"], &own["unit"]), (&Value::from(4_000), &Value::from("ms")));
+    assert_eq!(
+        (&tool_limit["value"], &tool_limit["unit"]),
+        (&Value::from(4_000), &Value::from("ms"))
+    );
 
     // The same report as text lines, filtered by a word.
     let lines = holdfast(&site, &["config", "show", "CONNECT_within"]);
@@ -670,21 +680,21 @@ fn config_show_lists_all_settings_and_limits_with_their_source() {
 #[test]
 fn piped_output_has_colors_only_on_request() {
     let site = site();
-    let shown = |arguments: &[&str]| holdfast(&site, arguments).stdout.contains(&0x1b);
-    assert!(!shown(&["config", "show", "cluster"]));
-    assert!(!shown(&["config", "show", "cluster", "--color", "never"]));
-    assert!(shown(&["config", "show", "cluster", "--color", "always"]));
-    assert!(!shown(&["--help"]));
-    assert!(shown(&["--color=always", "--help"]));
+    let has_colors = |arguments: &[&str]| holdfast(&site, arguments).stdout.contains(&0x1b);
+    assert!(!has_colors(&["config", "show", "cluster"]));
+    assert!(!has_colors(&["config", "show", "cluster", "--color", "never"]));
+    assert!(has_colors(&["config", "show", "cluster", "--color", "always"]));
+    assert!(!has_colors(&["--help"]));
+    assert!(has_colors(&["--color=always", "--help"]));
 }
 
 #[test]
 fn quiet_suppresses_confirmations() {
     let site = site();
-    let checked = holdfast(&site, &["config", "check", "--quiet"]);
-    let said = String::from_utf8(checked.stdout).unwrap();
+    let output = holdfast(&site, &["config", "check", "--quiet"]);
+    let stdout = String::from_utf8(output.stdout).unwrap();
     assert!(
-        checked.status.success() && said.lines().all(|line| line.starts_with("warning: ")),
-        "{said}"
+        output.status.success() && stdout.lines().all(|line| line.starts_with("warning: ")),
+        "{stdout}"
     );
 }

@@ -18,8 +18,8 @@ pub(super) fn run(site: &Site, line: &str) -> (i32, String, String) {
 
 #[track_caller]
 fn assert_json_is_documented(site: &Site, line: &str, row: &str) {
-    let (_, shown, said) = run(site, &format!("{line} --json"));
-    assert_documented(row, &serde_json::from_str::<Value>(&shown).expect(&said));
+    let (_, stdout, stderr) = run(site, &format!("{line} --json"));
+    assert_documented(row, &serde_json::from_str::<Value>(&stdout).expect(&stderr));
 }
 
 /// Creates a mock cluster. The first node replies according to the request path, and fails as unavailable if `reply` returns
@@ -53,17 +53,17 @@ fn older_node_is_reported_or_skipped_without_uncertain_status() {
         "session list",
         "account disable a@b.c",
     ] {
-        let (status, _, said) = run(&site, line);
+        let (status, _, stderr) = run(&site, line);
         assert_eq!(
-            (status, said.matches("runs an older program").count()),
+            (status, stderr.matches("runs an older program").count()),
             (1, 2),
-            "{said}"
+            "{stderr}"
         );
     }
-    let mut mixed = Site::new();
-    mixed.node(0, Some((404, "")));
-    mixed.node(1, Some((200, "{}")));
-    assert_eq!(run(&mixed, "account disable a@b.c").0, 0);
+    let mut mixed_releases = Site::new();
+    mixed_releases.node(0, Some((404, "")));
+    mixed_releases.node(1, Some((200, "{}")));
+    assert_eq!(run(&mixed_releases, "account disable a@b.c").0, 0);
 }
 
 #[test]
@@ -74,21 +74,21 @@ fn accounts_are_sorted_by_size_with_unknown_sizes_last() {
         FindAccount::PATH => Some(account(1, 1)),
         _ => replies.pop(),
     });
-    let (status, shown, _) = run(&site, "account list --by-size");
+    let (status, stdout, _) = run(&site, "account list --by-size");
     let lines = "u3@a.org\t100 B\t1000 B\t10%\t1\tactive\t2\t-\nu2@a.org\t20 B\t1000 B\t2%\t1\tactive\t2\t-\n\
         u1@a.org\tunknown\tunknown\tunknown\tunknown\tactive\t1\t-\n";
-    assert_eq!((status, shown.as_str()), (3, lines));
-    let (status, shown, _) = run(&site, "account show u1@a.org");
-    assert!(status == 3 && shown.contains("used\tunknown\n"), "{status}: {shown}");
+    assert_eq!((status, stdout.as_str()), (3, lines));
+    let (status, stdout, _) = run(&site, "account show u1@a.org");
+    assert!(status == 3 && stdout.contains("used\tunknown\n"), "{status}: {stdout}");
 }
 
 #[test]
 fn account_sizes_are_fetched_in_batches() {
     let calls = Arc::new(AtomicUsize::new(0));
-    let counted = calls.clone();
+    let node_calls = calls.clone();
     let site = site(move |path| {
         if path == GetUsage::PATH {
-            counted.fetch_add(1, Ordering::Relaxed);
+            node_calls.fetch_add(1, Ordering::Relaxed);
             return Some(json!([usage(1, 1)]));
         }
         let rows: Vec<_> = (0..3_000).map(|id| account(id, 1 + id % 2)).collect();
@@ -106,10 +106,10 @@ fn all_pages_of_sessions_are_listed_and_a_node_that_is_down_is_named() {
         let row = json!({"number": number, "account": 1, "address": "a@b.c", "protocol": "imap", "peer": "::1", "since_ms": 0});
         Some(json!({"rows": [row], "more": number == 1}))
     });
-    let (status, shown, said) = run(&site, "session list");
+    let (status, stdout, stderr) = run(&site, "session list");
     let line = |number| format!("a@b.c\tn1/{number}\timap\t::1\t1970-01-01 00:00:00\n");
-    assert_eq!((status, shown), (3, line(1) + &line(2)));
-    assert!(said.contains("node n2"), "{said}");
+    assert_eq!((status, stdout), (3, line(1) + &line(2)));
+    assert!(stderr.contains("node n2"), "{stderr}");
     assert_json_is_documented(&site, "session list", "`session list`, `session end`");
 }
 
@@ -132,10 +132,10 @@ fn control_characters_in_names_are_escaped() {
     let row = json!({"mailbox": 1, "name": "Büro\u{1b}[2J\u{9b}\u{202e}", "messages": 3, "unseen": 2, "deleted": 1,
         "bytes": 9, "is_subscribed": false});
     let site = site(move |_| Some(json!([row])));
-    let (_, shown, _) = run(&site, "mailbox list a@b.c");
-    assert_eq!(shown, "Büro\\u{1b}[2J\\u{9b}\\u{202e}\t9 B\t3\t2\t1\tno\t\n");
-    let (_, shown, _) = run(&site, "mailbox list a@b.c --json");
-    assert!(shown.contains(r"Büro\u001b[2J\u009b\u202e"), "{shown}");
+    let (_, stdout, _) = run(&site, "mailbox list a@b.c");
+    assert_eq!(stdout, "Büro\\u{1b}[2J\\u{9b}\\u{202e}\t9 B\t3\t2\t1\tno\t\n");
+    let (_, stdout, _) = run(&site, "mailbox list a@b.c --json");
+    assert!(stdout.contains(r"Büro\u001b[2J\u009b\u202e"), "{stdout}");
     assert_json_is_documented(&site, "mailbox list a@b.c", "`mailbox list`");
 }
 
@@ -151,8 +151,8 @@ fn truncated_queue_is_searched_and_remaining_mail_exits_3() {
         ChangeQueue::PATH => Some(json!({"delivered": 0, "removed": 1, "waiting": 1, "troubles": ["no notice"]})),
         _ => None,
     });
-    let (status, _, said) = run(&site, "queue remove abc");
-    assert_eq!((status, said.as_str()), (3, "holdfast: no notice\n"));
+    let (status, _, stderr) = run(&site, "queue remove abc");
+    assert_eq!((status, stderr.as_str()), (3, "holdfast: no notice\n"));
     assert_eq!(run(&site, "queue remove").0, 2, "it never means all");
     assert_json_is_documented(&site, "queue retry", "`queue`");
 }

@@ -8,38 +8,40 @@ use std::process::Command;
 use super::site::{Site, ToolOutput, tool};
 
 /// Runs the tool on a cluster file with this text.
-fn with_file(text: &str) -> ToolOutput {
+fn run_with_cluster_file(text: &str) -> ToolOutput {
     let dir = tempfile::tempdir().unwrap();
     fs::write(dir.path().join("cluster.toml"), text).unwrap();
-    in_dir(dir.path(), &["config", "check"])
+    run_in_dir(dir.path(), &["config", "check"])
 }
 
-fn in_dir(dir: &Path, arguments: &[&str]) -> ToolOutput {
-    ToolOutput::of(Command::new(tool()).current_dir(dir).args(arguments).output().unwrap())
+fn run_in_dir(dir: &Path, arguments: &[&str]) -> ToolOutput {
+    ToolOutput::from_output(Command::new(tool()).current_dir(dir).args(arguments).output().unwrap())
 }
 
 #[test]
 fn missing_or_unreadable_cluster_file_is_reported_with_advice() {
     let dir = tempfile::tempdir().unwrap();
-    in_dir(dir.path(), &["status"]).assert_is(
+    run_in_dir(dir.path(), &["status"]).assert_result(
         1,
         &["no cluster.toml here", "--config FILE or --dir DIR", "holdfast demo"],
     );
-    in_dir(dir.path(), &["--config", "x.toml", "status"])
-        .assert_is(1, &["/x.toml: No such file", "docs/admin/cluster-file.md"]);
-    in_dir(dir.path(), &["--config", ".", "status"])
-        .assert_is(1, &["Is a directory", "specify the file, not its directory"]);
+    run_in_dir(dir.path(), &["--config", "x.toml", "status"])
+        .assert_result(1, &["/x.toml: No such file", "docs/admin/cluster-file.md"]);
+    run_in_dir(dir.path(), &["--config", ".", "status"])
+        .assert_result(1, &["Is a directory", "specify the file, not its directory"]);
     fs::write(dir.path().join("noise"), [0xff, 0xfe, 0]).unwrap();
-    in_dir(dir.path(), &["--config", "noise", "status"]).assert_is(1, &["/noise: ", "UTF-8", "is it another file?"]);
+    run_in_dir(dir.path(), &["--config", "noise", "status"])
+        .assert_result(1, &["/noise: ", "UTF-8", "is it another file?"]);
     fs::write(dir.path().join("large"), vec![b'#'; 5 << 20]).unwrap();
-    in_dir(dir.path(), &["--config", "large", "status"]).assert_is(1, &["/large: it has more than 4194304 bytes"]);
+    run_in_dir(dir.path(), &["--config", "large", "status"])
+        .assert_result(1, &["/large: it has more than 4194304 bytes"]);
 }
 
 #[test]
 fn cluster_file_errors_show_line_key_and_remedy() {
-    with_file("[cluster\n").assert_is(1, &["cluster.toml:1: ", "unclosed table"]);
+    run_with_cluster_file("[cluster\n").assert_result(1, &["cluster.toml:1: ", "unclosed table"]);
     let groups = "[cluster]\nname = \"a\"\ngroups = \"many\"\n";
-    with_file(groups).assert_is(
+    run_with_cluster_file(groups).assert_result(
         1,
         &[
             "cluster.toml:3: cluster: groups: ",
@@ -48,9 +50,9 @@ fn cluster_file_errors_show_line_key_and_remedy() {
         ],
     );
     let misspelled = "[cluster]\nname = \"a\"\n[service]\nnames = [\"x.org\"]\n[[node]]\nname = \"n1\"\nhots = \"a\"\n";
-    with_file(misspelled).assert_is(1, &["cluster.toml:7: node: hots: unknown field `hots`", "`host`"]);
-    let twofold = "[cluster]\nname = \"a\"\nreplication = 2\n[service]\nnames = []\nkey = \"a\"\n";
-    with_file(twofold).assert_is(
+    run_with_cluster_file(misspelled).assert_result(1, &["cluster.toml:7: node: hots: unknown field `hots`", "`host`"]);
+    let several_errors = "[cluster]\nname = \"a\"\nreplication = 2\n[service]\nnames = []\nkey = \"a\"\n";
+    run_with_cluster_file(several_errors).assert_result(
         1,
         &[
             "problems in the cluster file:\n",
@@ -66,11 +68,11 @@ fn cluster_file_errors_show_line_key_and_remedy() {
 fn usage_error_exits_2_and_shows_correct_usage() {
     let site = Site::new();
     site.run(&["stauts"])
-        .assert_is(2, &["a similar subcommand exists: 'status'"]);
+        .assert_result(2, &["a similar subcommand exists: 'status'"]);
     site.run(&["account", "quota", "a@b.c", "5X"])
-        .assert_is(2, &["as in 500M or 5G"]);
+        .assert_result(2, &["as in 500M or 5G"]);
     site.run(&["ca", "issue", "--admin", "Ann", "--out", "x"])
-        .assert_is(2, &["\"Ann\" is not a name; use 1 to 32 of a-z"]);
+        .assert_result(2, &["\"Ann\" is not a name; use 1 to 32 of a-z"]);
 }
 
 #[test]
@@ -79,10 +81,10 @@ fn missing_or_wrong_certificate_is_reported_with_advice() {
     site.node(0, Some((200, "{}")));
     fs::copy(site.path("n1/node.pem"), site.path("admin/admin.pem")).unwrap();
     let other_key = site.run(&["domain", "list"]);
-    other_key.assert_is(1, &["admin/admin.pem with ", "admin/admin.key", "KeyMismatch"]);
+    other_key.assert_result(1, &["admin/admin.pem with ", "admin/admin.key", "KeyMismatch"]);
     fs::copy(site.path("n1/node.key"), site.path("admin/admin.key")).unwrap();
-    let of_a_node = site.run(&["domain", "add", "a.b"]);
-    of_a_node.assert_is(
+    let node_certificate = site.run(&["domain", "add", "a.b"]);
+    node_certificate.assert_result(
         1,
         &[
             "admin/admin.pem is not an administrator's certificate",
@@ -91,10 +93,10 @@ fn missing_or_wrong_certificate_is_reported_with_advice() {
     );
     fs::write(site.path("admin/admin.pem"), "nothing").unwrap();
     site.run(&["domain", "list"])
-        .assert_is(1, &["admin/admin.pem: there is none in it"]);
+        .assert_result(1, &["admin/admin.pem: there is none in it"]);
     fs::remove_dir_all(site.path("admin")).unwrap();
     let missing = site.run(&["domain", "list"]);
-    missing.assert_is(
+    missing.assert_result(
         1,
         &[
             "admin/admin.pem: No such file",
@@ -115,7 +117,7 @@ fn certificate_of_another_cluster_reports_the_mismatch() {
         fs::copy(theirs.path("admin").join(file), ours.path("admin").join(file)).unwrap();
     }
     let refused = ours.run(&["domain", "add", "a.b"]);
-    refused.assert_is(
+    refused.assert_result(
         1,
         &[
             "node n1 (127.0.0.1 port ",
@@ -126,7 +128,7 @@ fn certificate_of_another_cluster_reports_the_mismatch() {
     );
     fs::copy(theirs.path("admin/ca.pem"), ours.path("admin/ca.pem")).unwrap();
     let distrusted = ours.run(&["status"]);
-    distrusted.assert_is(1, &["admin/ca.pem does not trust", "same cluster, is the clock right"]);
+    distrusted.assert_result(1, &["admin/ca.pem does not trust", "same cluster, is the clock right"]);
 }
 
 #[test]
@@ -134,16 +136,22 @@ fn nodes_that_do_not_answer_are_named_with_their_address() {
     let mut site = Site::new();
     let ports = [site.close(0), site.close(1)];
     let list = site.run(&["domain", "list"]);
-    let places = ports.map(|port| format!("(127.0.0.1 port {port}) is not running, or listens elsewhere"));
-    list.assert_is(
+    let expected_addresses = ports.map(|port| format!("(127.0.0.1 port {port}) is not running, or listens elsewhere"));
+    list.assert_result(
         1,
-        &["no node could handle the request:\n  node n1 ", &places[0], &places[1]],
+        &[
+            "no node could handle the request:\n  node n1 ",
+            &expected_addresses[0],
+            &expected_addresses[1],
+        ],
     );
-    let cut_off = "no node can be reached from here: all are down, or this machine is cut off\n  node n1: at ";
-    site.run(&["status"]).assert_is(1, &[cut_off, "connection refused"]);
+    let unreachable_message =
+        "no node can be reached from here: all are down, or this machine is cut off\n  node n1: at ";
+    site.run(&["status"])
+        .assert_result(1, &[unreachable_message, "connection refused"]);
     // An invalid address fails before any node is called or a password is requested.
     site.run(&["account", "add", "ann"])
-        .assert_is(1, &["ann has no domain", "ann@example.org"]);
+        .assert_result(1, &["ann has no domain", "ann@example.org"]);
 }
 
 #[test]
@@ -166,7 +174,7 @@ fn refusal_is_not_retried_and_includes_advice() {
     );
     site.node(1, Some((200, "{}")));
     let refused = site.run(&["account", "disable", "a@b.c"]);
-    refused.assert_is(
+    refused.assert_result(
         1,
         &["no account has the address a@b.c; holdfast account list shows all accounts"],
     );
@@ -179,7 +187,7 @@ fn rejected_administrator_is_not_reported_as_all_nodes_down() {
     site.node(0, Some((409, refused)));
     site.node(1, Some((409, refused)));
     site.run(&["status"])
-        .assert_is(1, &["the certificate is not taken any more"]);
+        .assert_result(1, &["the certificate is not taken any more"]);
 }
 
 #[test]
@@ -187,8 +195,8 @@ fn unanswered_change_exits_5_without_failover() {
     let mut site = Site::new();
     site.node(0, None);
     site.node(1, Some((200, "{}")));
-    let silent = site.run(&["domain", "add", "a.b"]);
-    silent.assert_is(
+    let unanswered = site.run(&["domain", "add", "a.b"]);
+    unanswered.assert_result(
         5,
         &[
             "node n1 gave no answer",
@@ -196,12 +204,12 @@ fn unanswered_change_exits_5_without_failover() {
             "check before you retry",
         ],
     );
-    assert!(!silent.said.contains("http"), "{}", silent.said);
+    assert!(!unanswered.said.contains("http"), "{}", unanswered.said);
     // A query changes nothing, so it may be retried on another node.
-    let mut asked = Site::new();
-    asked.node(0, None);
-    asked.node(1, Some((200, "{\"rows\":[],\"more\":false}")));
-    assert_eq!(asked.run(&["domain", "list"]).status, 0);
+    let mut query_site = Site::new();
+    query_site.node(0, None);
+    query_site.node(1, Some((200, "{\"rows\":[],\"more\":false}")));
+    assert_eq!(query_site.run(&["domain", "list"]).status, 0);
 }
 
 #[test]
@@ -212,15 +220,15 @@ fn uncertain_failure_from_a_node_exits_5() {
         Some((504, "{\"kind\":\"uncertain\",\"error\":\"the leader did not say\"}")),
     );
     site.run(&["domain", "remove", "a.b"])
-        .assert_is(5, &["it may have taken effect or not: the leader did not say"]);
+        .assert_result(5, &["it may have taken effect or not: the leader did not say"]);
 }
 
 #[test]
 fn second_init_lists_existing_files_and_changes_nothing() {
     let site = Site::new();
     let before = fs::read(site.path("n1/founding.toml")).unwrap();
-    let again = site.run(&["init"]);
-    again.assert_is(
+    let second_init = site.run(&["init"]);
+    second_init.assert_result(
         1,
         &[
             "the cluster was not created",
@@ -230,7 +238,11 @@ fn second_init_lists_existing_files_and_changes_nothing() {
             "holdfast status shows that",
         ],
     );
-    assert!(again.said.len() < 1_500, "not every file is listed: {}", again.said);
+    assert!(
+        second_init.said.len() < 1_500,
+        "not every file is listed: {}",
+        second_init.said
+    );
     assert_eq!(fs::read(site.path("n1/founding.toml")).unwrap(), before);
 }
 
@@ -239,7 +251,7 @@ fn demo_explains_why_it_cannot_start() {
     let site = Site::new();
     fs::remove_file(site.path("cluster.toml")).unwrap();
     site.run(&["demo", "--json"])
-        .assert_is(1, &["writes no JSON", "status --json"]);
-    let config = ToolOutput::of(Command::new(tool()).args(["demo", "--config", "x"]).output().unwrap());
-    config.assert_is(1, &["name its directory with --dir DIR"]);
+        .assert_result(1, &["writes no JSON", "status --json"]);
+    let config = ToolOutput::from_output(Command::new(tool()).args(["demo", "--config", "x"]).output().unwrap());
+    config.assert_result(1, &["name its directory with --dir DIR"]);
 }

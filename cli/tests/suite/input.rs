@@ -12,14 +12,14 @@ use super::site::{Site, tool};
 
 /// Runs the tool, which must succeed, and returns its output.
 #[track_caller]
-fn shown(site: &Site, arguments: &[&str]) -> String {
+fn run_ok(site: &Site, arguments: &[&str]) -> String {
     let output = site.output(arguments);
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8(output.stdout).unwrap()
 }
 
 /// Returns `text` as if it had been copied together with its Markdown code fence, and saved by PowerShell.
-fn pasted(text: &str) -> Vec<u8> {
+fn as_pasted_on_windows(text: &str) -> Vec<u8> {
     let text = format!("\u{feff}```\n{text}```\n").replace('\n', "\r\n");
     text.encode_utf16().flat_map(u16::to_le_bytes).collect()
 }
@@ -30,9 +30,9 @@ fn files_pasted_on_windows_are_accepted() {
     site.node(0, Some((200, "{}")));
     for name in ["cluster.toml", "admin/ca.pem", "admin/admin.pem", "admin/admin.key"] {
         let file = site.path(name);
-        fs::write(&file, pasted(&fs::read_to_string(&file).unwrap())).unwrap();
+        fs::write(&file, as_pasted_on_windows(&fs::read_to_string(&file).unwrap())).unwrap();
     }
-    shown(&site, &["domain", "add", "a.b"]);
+    run_ok(&site, &["domain", "add", "a.b"]);
 }
 
 #[test]
@@ -46,15 +46,15 @@ fn certificate_chain_parses_in_every_form_and_other_files_fail() {
         fs::write(&files.key, key).unwrap();
         files.read()
     };
-    let right = read(format!("{leaf}{ca}").as_bytes(), key.as_bytes()).unwrap();
+    let expected_chain = read(format!("{leaf}{ca}").as_bytes(), key.as_bytes()).unwrap();
     for chain in [
         format!("{leaf}\u{feff}{ca}").into_bytes(),
         format!("{}{ca}", leaf.trim_end()).into_bytes(),
         format!("{leaf}{ca}").replace('\n', " \n\u{a0} ").into_bytes(),
         [b"friendlyName: J\xfcrgen\n", leaf.as_bytes(), ca.as_bytes()].concat(),
-        [&*right.0[0], &*right.0[1]].concat(),
+        [&*expected_chain.0[0], &*expected_chain.0[1]].concat(),
     ] {
-        assert_eq!(read(&chain, right.1.secret_der()).unwrap(), right);
+        assert_eq!(read(&chain, expected_chain.1.secret_der()).unwrap(), expected_chain);
     }
     for (chain, key, cause) in [
         (&*key, &*leaf, "swapped"),
@@ -83,25 +83,26 @@ fn certificate_chain_parses_in_every_form_and_other_files_fail() {
 #[test]
 fn node_only_in_the_cluster_file_is_flagged_and_not_restored() {
     let site = Site::new();
-    let more = "[[node]]\nname = 'n3'\nhost = '127.0.0.3'\nstate_dir = 'n3'\nshelf = [{ name = 'a', path = 'a ' }]\n";
+    let extra_node =
+        "[[node]]\nname = 'n3'\nhost = '127.0.0.3'\nstate_dir = 'n3'\nshelf = [{ name = 'a', path = 'a ' }]\n";
     let file = site.path("cluster.toml");
-    fs::write(&file, fs::read_to_string(&file).unwrap() + more).unwrap();
-    let checked = shown(&site, &["config", "check"]);
-    for words in ["differs from the cluster", "holdfast node add n3", "/a \" has a blank"] {
-        assert!(checked.contains(words), "{checked}");
+    fs::write(&file, fs::read_to_string(&file).unwrap() + extra_node).unwrap();
+    let check_output = run_ok(&site, &["config", "check"]);
+    for expected_text in ["differs from the cluster", "holdfast node add n3", "/a \" has a blank"] {
+        assert!(check_output.contains(expected_text), "{check_output}");
     }
     let restored = site.run(&["node", "restore", "n3", "--from", site.path("n1").to_str().unwrap()]);
-    restored.assert_is(1, &["has no node n3", "holdfast node add n3"]);
+    restored.assert_result(1, &["has no node n3", "holdfast node add n3"]);
 }
 
 /// A cluster in which the removal of n2 is recorded only in the administrator's inventory.
 fn without_n2() -> Site {
     let site = Site::new();
-    let mut inventory = Inventory::of(&BootstrapPlan::load(&site.path("n1")).unwrap());
-    let gone = inventory.nodes.remove(1);
+    let mut inventory = Inventory::from_plan(&BootstrapPlan::load(&site.path("n1")).unwrap());
+    let removed_node = inventory.nodes.remove(1);
     inventory.removed.push(RemovedNodeEntry {
-        id: gone.id,
-        name: gone.name,
+        id: removed_node.id,
+        name: removed_node.name,
         is_refused: false,
     });
     (inventory.is_as_founded, inventory.revision) = (false, (0, 1));
@@ -113,29 +114,33 @@ fn without_n2() -> Site {
 fn a_node_that_was_removed_is_neither_restored_nor_restarted() {
     let site = without_n2();
     let restored = site.run(&["node", "restore", "n2", "--from", site.path("n2").to_str().unwrap()]);
-    restored.assert_is(1, &["was removed or replaced"]);
+    restored.assert_result(1, &["was removed or replaced"]);
     for line in [["node", "restart", "n2"], ["shelf", "add", "n2/b"]] {
-        site.run(&line).assert_is(1, &["node n2 was removed from the cluster"]);
+        site.run(&line)
+            .assert_result(1, &["node n2 was removed from the cluster"]);
     }
 }
 
 #[test]
 fn config_check_omits_replica_counts_once_the_cluster_changed() {
     let site = without_n2();
-    let on_a_node = shown(&site, &["config", "check"]);
+    let node_output = run_ok(&site, &["config", "check"]);
     for node in ["n1", "n2"] {
         fs::remove_dir_all(site.path(node)).unwrap();
     }
-    for checked in [on_a_node, shown(&site, &["config", "check"])] {
-        assert!(checked.contains("node n2 was removed"), "{checked}");
-        assert!(!checked.contains(" each") && !checked.contains("survived"), "{checked}");
+    for check_output in [node_output, run_ok(&site, &["config", "check"])] {
+        assert!(check_output.contains("node n2 was removed"), "{check_output}");
+        assert!(
+            !check_output.contains(" each") && !check_output.contains("survived"),
+            "{check_output}"
+        );
     }
 }
 
 #[test]
 fn a_shelf_that_is_added_again_while_it_is_down_gets_a_warning() {
     let mut site = Site::new();
-    let inventory = Inventory::of(&BootstrapPlan::load(&site.path("n1")).unwrap());
+    let inventory = Inventory::from_plan(&BootstrapPlan::load(&site.path("n1")).unwrap());
     let name = &inventory.nodes[0].shelves[0].name;
     let report = serde_json::json!({
         "node": "n1", "name": name, "state": "link-down", "since_ms": 1,
@@ -153,8 +158,8 @@ fn a_shelf_that_is_added_again_while_it_is_down_gets_a_warning() {
         ))
     });
     let output = site.output(&["shelf", "add", &shelf]);
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success() && said.contains("is not healthy"), "{said}");
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success() && stderr.contains("is not healthy"), "{stderr}");
 }
 
 /// A cluster whose first node has two accounts, a removed account and an alias, and accepts every change.
@@ -188,10 +193,11 @@ fn bash(site: &Site, script: &str) -> String {
 #[test]
 fn undeliverable_address_cannot_be_added_but_can_be_removed() {
     let site = site_with_accounts();
-    site.run(&["account", "add", "Jürgen@a.b"]).assert_is(1, &["SMTPUTF8"]);
-    let typed = r"$'\xef\xbb\xbfbob@a.b'";
-    site.run(&["account", "list"]).assert_is(0, &[typed]);
-    let removed = bash(&site, &format!("holdfast account remove {typed}"));
+    site.run(&["account", "add", "Jürgen@a.b"])
+        .assert_result(1, &["SMTPUTF8"]);
+    let shell_address = r"$'\xef\xbb\xbfbob@a.b'";
+    site.run(&["account", "list"]).assert_result(0, &[shell_address]);
+    let removed = bash(&site, &format!("holdfast account remove {shell_address}"));
     assert!(removed.starts_with("\u{feff}bob@a.b is removed"), "{removed}");
 }
 
@@ -199,31 +205,33 @@ fn undeliverable_address_cannot_be_added_but_can_be_removed() {
 fn tool_reports_how_a_value_was_interpreted() {
     let site = site_with_accounts();
     site.run(&["account", "quota", "ann@a.b", "500"])
-        .assert_is(0, &["means 500 bytes"]);
+        .assert_result(0, &["means 500 bytes"]);
     assert_eq!(
         bash(&site, "holdfast account quota ann@a.b 5368709120"),
         "ann@a.b has quota 5.0 GiB\n"
     );
     assert_eq!(
-        shown(&site, &["alias", "add", "All@a.b", "cy@a.b"]),
+        run_ok(&site, &["alias", "add", "All@a.b", "cy@a.b"]),
         "All@a.b stands for ann@a.b cy@a.b\n"
     );
-    assert_eq!(shown(&site, &["events", "--shelf", "shelf2"]), "");
+    assert_eq!(run_ok(&site, &["events", "--shelf", "shelf2"]), "");
     site.run(&["events", "--shelf", "n3/shelf2"])
-        .assert_is(1, &["there is no shelf n3/shelf2"]);
+        .assert_result(1, &["there is no shelf n3/shelf2"]);
 }
 
 #[test]
 fn erase_asks_for_confirmation_only_on_a_terminal() {
     let site = site_with_accounts();
-    assert!(shown(&site, &["account", "erase", "eve@a.b"]).contains("is being erased"));
-    for (typed, option, asks, erases) in [("", "", true, false), ("y", "", true, true), ("", "--yes", false, true)] {
-        let erase = format!("echo {typed} | script -qc 'holdfast account erase eve@a.b {option}' /dev/null");
-        let said = bash(&site, &erase);
+    assert!(run_ok(&site, &["account", "erase", "eve@a.b"]).contains("is being erased"));
+    for (answer, option, expects_prompt, expects_erasure) in
+        [("", "", true, false), ("y", "", true, true), ("", "--yes", false, true)]
+    {
+        let erase = format!("echo {answer} | script -qc 'holdfast account erase eve@a.b {option}' /dev/null");
+        let output = bash(&site, &erase);
         assert_eq!(
-            (said.contains("[y/N]"), said.contains("is being erased")),
-            (asks, erases),
-            "{said}"
+            (output.contains("[y/N]"), output.contains("is being erased")),
+            (expects_prompt, expects_erasure),
+            "{output}"
         );
     }
 }
@@ -231,15 +239,15 @@ fn erase_asks_for_confirmation_only_on_a_terminal() {
 #[test]
 fn import_mail_gives_mbsync_the_passwords_of_a_pasted_list() {
     let site = Site::new();
-    fs::write(site.path("logins"), pasted("ann@a.b o\"l\\d new one\n\n")).unwrap();
+    fs::write(site.path("logins"), as_pasted_on_windows("ann@a.b o\"l\\d new one\n\n")).unwrap();
     fs::write(site.path("mbsync"), "#!/bin/sh\ngrep -E '^(User|Pass)' \"$2\"\n").unwrap();
     let import = concat!(env!("CARGO_MANIFEST_DIR"), "/../node/packaging/import-mail");
-    let given = bash(
+    let mbsync_input = bash(
         &site,
         &format!("chmod +x mbsync && HOME=$PWD/n1 '{import}' localhost localhost <logins"),
     );
     assert_eq!(
-        given,
+        mbsync_input,
         "User ann@a.b\nPass \"o\\\"l\\\\d\"\nUser ann@a.b\nPass \"new one\"\n"
     );
 }
@@ -278,11 +286,11 @@ fn import_mail_gives_each_folder_state_files_of_its_own() {
     fs::write(site.path("mbsync"), mbsync).unwrap();
     let import = concat!(env!("CARGO_MANIFEST_DIR"), "/../node/packaging/import-mail");
     let script = format!("chmod +x mbsync && HOME=$PWD/n1 '{import}' localhost localhost <logins 2>&1");
-    let said = bash(&site, &script);
-    let prefixes = Vec::from_iter(said.lines().map(|line| line.strip_prefix("prefix ").unwrap()));
+    let output = bash(&site, &script);
+    let prefixes = Vec::from_iter(output.lines().map(|line| line.strip_prefix("prefix ").unwrap()));
     // Folders without a prefix keep using the state files of earlier runs.
-    let have_one = Vec::from_iter(prefixes.iter().map(|prefix| !prefix.is_empty()));
-    assert_eq!(have_one, [false, false, true, true, false, true]);
+    let has_prefix = Vec::from_iter(prefixes.iter().map(|prefix| !prefix.is_empty()));
+    assert_eq!(has_prefix, [false, false, true, true, false, true]);
     assert_ne!(prefixes[2], prefixes[3]);
 }
 
@@ -290,7 +298,7 @@ fn import_mail_gives_each_folder_state_files_of_its_own() {
 fn bash_completes_the_names_of_the_cluster() {
     let site = site_with_accounts();
     // Each case has the command line up to the word being completed, that partial word, and the expected completions.
-    for (before, word, offered) in [
+    for (line_start, word, completions) in [
         ("shelf explain ", "n2", "n2/shelf1 n2/shelf2"),
         ("events --shelf=", "n1", "n1/shelf1 n1/shelf2"),
         ("node restart n1 ", "", "n1 n2"),
@@ -304,10 +312,10 @@ fn bash_completes_the_names_of_the_cluster() {
     ] {
         let script = format!(
             "cd admin; . <(holdfast completion bash)
-            COMP_LINE='holdfast --dir .. {before}{word}'; COMP_POINT=${{#COMP_LINE}}
-            COMP_WORDS=(holdfast --dir .. {before} '{word}'); COMP_CWORD=$((${{#COMP_WORDS[@]}} - 1))
+            COMP_LINE='holdfast --dir .. {line_start}{word}'; COMP_POINT=${{#COMP_LINE}}
+            COMP_WORDS=(holdfast --dir .. {line_start} '{word}'); COMP_CWORD=$((${{#COMP_WORDS[@]}} - 1))
             _holdfast holdfast '{word}'; echo -n ${{COMPREPLY[@]}}"
         );
-        assert_eq!(bash(&site, &script), offered, "{before}{word}");
+        assert_eq!(bash(&site, &script), completions, "{line_start}{word}");
     }
 }

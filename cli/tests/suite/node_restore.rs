@@ -7,15 +7,15 @@ use cluster_config::{BootstrapPlan, SHELF_IDENTITY_FILE};
 use super::site::{Site, ToolOutput};
 
 /// The output of the command once all its checks have passed.
-const ASKS_FOR_KEY: &[&str] = &["no recovery key on standard input"];
+const MISSING_KEY_MESSAGE: &[&str] = &["no recovery key on standard input"];
 
-fn restore(site: &Site, more: &[&str]) -> ToolOutput {
+fn restore(site: &Site, extra_args: &[&str]) -> ToolOutput {
     let from = site.path("n1");
-    site.run(&[&["node", "restore", "n2", "--from", from.to_str().unwrap()], more].concat())
+    site.run(&[&["node", "restore", "n2", "--from", from.to_str().unwrap()], extra_args].concat())
 }
 
 /// Writes a fake identity file for a shelf of `owner` into `dir`.
-fn mount(site: &Site, dir: &str, owner: &str) {
+fn write_shelf_identity(site: &Site, dir: &str, owner: &str) {
     let id = BootstrapPlan::load(&site.path("n1")).unwrap().node(owner).unwrap().id;
     fs::create_dir_all(site.path(dir)).unwrap();
     let identity = [b"head\x50".as_slice(), &id.0, b"rest"].concat();
@@ -27,13 +27,13 @@ fn shelves_of_another_node_are_refused_without_the_out_option() {
     let mut site = Site::new();
     site.close(1);
     fs::remove_dir_all(site.path("n2")).unwrap();
-    mount(&site, "n2/shelf1", "n1");
-    restore(&site, &["--accept-risk"]).assert_is(1, &["are those of n1, not of n2", "holdfast node restore n1"]);
-    restore(&site, &["--out", site.path("out").to_str().unwrap()]).assert_is(1, ASKS_FOR_KEY);
-    mount(&site, "n2/shelf2", "n2");
-    restore(&site, &[]).assert_is(1, &["n2/shelf1 is a shelf of n1", "mount the right disk"]);
-    mount(&site, "n2/shelf1", "n2");
-    restore(&site, &[]).assert_is(1, ASKS_FOR_KEY);
+    write_shelf_identity(&site, "n2/shelf1", "n1");
+    restore(&site, &["--accept-risk"]).assert_result(1, &["are those of n1, not of n2", "holdfast node restore n1"]);
+    restore(&site, &["--out", site.path("out").to_str().unwrap()]).assert_result(1, MISSING_KEY_MESSAGE);
+    write_shelf_identity(&site, "n2/shelf2", "n2");
+    restore(&site, &[]).assert_result(1, &["n2/shelf1 is a shelf of n1", "mount the right disk"]);
+    write_shelf_identity(&site, "n2/shelf1", "n2");
+    restore(&site, &[]).assert_result(1, MISSING_KEY_MESSAGE);
 }
 
 #[test]
@@ -43,8 +43,8 @@ fn running_node_is_detected_without_an_admin_certificate() {
     for dir in ["n2", "admin"] {
         fs::remove_dir_all(site.path(dir)).unwrap();
     }
-    restore(&site, &[]).assert_is(1, &["node n2 still answers", "--accept-risk"]);
-    restore(&site, &["--accept-risk"]).assert_is(1, ASKS_FOR_KEY);
+    restore(&site, &[]).assert_result(1, &["node n2 still answers", "--accept-risk"]);
+    restore(&site, &["--accept-risk"]).assert_result(1, MISSING_KEY_MESSAGE);
 }
 
 #[test]
@@ -56,16 +56,16 @@ fn files_of_another_node_are_reported_with_their_owner() {
     // A node with the files of n1 runs on the machine of n2.
     site.node(1, None);
     let refused = restore(&site, &[]);
-    refused.assert_is(1, &["has the files of n1, not of n2", "stop holdfast-node@n1"]);
+    refused.assert_result(1, &["has the files of n1, not of n2", "stop holdfast-node@n1"]);
 
     // The tool never advises deleting the files of a node on its own machine.
-    mount(&site, "n1/shelf1", "n1");
-    let at_home = restore(&site, &["--out", site.path("n1").to_str().unwrap()]);
-    at_home.assert_is(1, &["the shelves of n1 are on this machine", "--out"]);
-    assert!(!at_home.said.contains("delete"), "{}", at_home.said);
+    write_shelf_identity(&site, "n1/shelf1", "n1");
+    let on_own_machine = restore(&site, &["--out", site.path("n1").to_str().unwrap()]);
+    on_own_machine.assert_result(1, &["the shelves of n1 are on this machine", "--out"]);
+    assert!(!on_own_machine.said.contains("delete"), "{}", on_own_machine.said);
 
     let (_, files) = refused.said.rsplit_once(": ").unwrap();
     files.split_whitespace().for_each(|file| fs::remove_file(file).unwrap());
     assert_eq!(fs::read_dir(site.path("n2")).unwrap().count(), 0);
-    restore(&site, &[]).assert_is(1, ASKS_FOR_KEY);
+    restore(&site, &[]).assert_result(1, MISSING_KEY_MESSAGE);
 }

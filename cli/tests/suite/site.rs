@@ -43,11 +43,11 @@ impl Site {
         fs::write(&file, text).unwrap();
         let config = ClusterConfig::load(&file).unwrap();
         let bundles = dir.path().join("bundles");
-        let places = NodeLocations {
+        let locations = NodeLocations {
             local_nodes: &[],
             bundles: &bundles,
         };
-        bootstrap::prepare(&config, places, None, SystemTime::now())
+        bootstrap::prepare(&config, locations, None, SystemTime::now())
             .unwrap()
             .write()
             .unwrap();
@@ -89,7 +89,7 @@ impl Site {
     }
 
     pub(super) fn run(&self, arguments: &[&str]) -> ToolOutput {
-        ToolOutput::of(self.output(arguments))
+        ToolOutput::from_output(self.output(arguments))
     }
 
     pub(super) fn output(&self, arguments: &[&str]) -> Output {
@@ -138,7 +138,7 @@ pub(super) struct ToolOutput {
 }
 
 impl ToolOutput {
-    pub(super) fn of(output: Output) -> Self {
+    pub(super) fn from_output(output: Output) -> Self {
         Self {
             status: output.status.code().expect("no signal"),
             said: String::from_utf8(output.stderr).unwrap(),
@@ -146,8 +146,11 @@ impl ToolOutput {
     }
 
     #[track_caller]
-    pub(super) fn assert_is(&self, status: i32, words: &[&str]) {
-        let missing: Vec<_> = words.iter().filter(|word| !self.said.contains(**word)).collect();
+    pub(super) fn assert_result(&self, status: i32, expected_texts: &[&str]) {
+        let missing: Vec<_> = expected_texts
+            .iter()
+            .filter(|word| !self.said.contains(**word))
+            .collect();
         assert!(missing.is_empty(), "{missing:?} is not in: {}", self.said);
         assert_eq!(self.status, status, "{}", self.said);
         assert!(

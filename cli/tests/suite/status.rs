@@ -28,12 +28,12 @@ fn status(site: &Site) -> Value {
 }
 
 /// The leader that `status` shows for a group whose only replica leads after `polls` polls.
-fn leader_after(looks: usize) -> Value {
-    let (mut site, mut asked) = (Site::new(), 0);
+fn leader_after(polls: usize) -> Value {
+    let (mut site, mut request_count) = (Site::new(), 0);
     site.close(1);
     site.mock_node(0, move |path| {
-        asked += usize::from(path == GetNode::PATH);
-        Some((200, report(asked > looks)))
+        request_count += usize::from(path == GetNode::PATH);
+        Some((200, report(request_count > polls)))
     });
     status(&site)["groups"][0]["leader"].clone()
 }
@@ -47,17 +47,17 @@ fn brief_leader_transfer_is_not_reported_as_an_outage() {
 #[test]
 fn node_with_a_superseded_key_gets_no_further_requests() {
     let (mut site, calls) = (Site::new(), Arc::new(AtomicUsize::new(0)));
-    let mut inventory = Inventory::of(&BootstrapPlan::load(&site.path("n1")).unwrap());
+    let mut inventory = Inventory::from_plan(&BootstrapPlan::load(&site.path("n1")).unwrap());
     inventory.keys.push(KeyEntry {
         node: inventory.nodes[0].id,
         admission: u64::MAX / 2,
         renewals: 0,
         fingerprint: [7; 32],
     });
-    let (inventory, counted) = (json!(inventory).to_string(), calls.clone());
+    let (inventory, node_calls) = (json!(inventory).to_string(), calls.clone());
     site.close(1);
     site.mock_node(0, move |path| {
-        counted.fetch_add(1, Ordering::Relaxed);
+        node_calls.fetch_add(1, Ordering::Relaxed);
         // Without a leader, the same command polls the nodes again.
         Some((
             200,
@@ -71,25 +71,25 @@ fn node_with_a_superseded_key_gets_no_further_requests() {
     let reason = status(&site)["nodes"][0]["reason"].to_string();
     assert!(reason.contains("a key that is no longer valid"), "{reason}");
     site.run(&["shelf", "show", "n1/shelf1"])
-        .assert_is(1, &["a key that is no longer valid"]);
+        .assert_result(1, &["a key that is no longer valid"]);
     assert_eq!(calls.load(Ordering::Relaxed), 2, "only the first two calls are sent");
 }
 
 #[test]
 fn probation_notes_name_the_command_that_ends_it() {
-    let (mut site, mut asked) = (Site::new(), 0);
+    let (mut site, mut request_count) = (Site::new(), 0);
     site.close(1);
     site.mock_node(0, move |path| {
-        asked += usize::from(path == GetNode::PATH);
+        request_count += usize::from(path == GetNode::PATH);
         let mut report: Value = serde_json::from_str(&report(true)).unwrap();
         report["shelves"] = json!([{"name": "a", "state": "suspect"}]);
         // Reporting no level support makes the restart stop waiting.
-        report["knows"] = json!((asked <= 3).then_some(2));
+        report["knows"] = json!((request_count <= 3).then_some(2));
         Some((200, report.to_string()))
     });
     let advice = "holdfast shelf trust n1/a";
-    let shown = String::from_utf8(site.output(&["status"]).stdout).unwrap();
-    assert!(shown.contains(advice), "{shown}");
-    let said = site.run(&["node", "restart", "n1"]).said;
-    assert_eq!(said.matches(advice).count(), 1, "{said}");
+    let stdout = String::from_utf8(site.output(&["status"]).stdout).unwrap();
+    assert!(stdout.contains(advice), "{stdout}");
+    let restart_output = site.run(&["node", "restart", "n1"]).said;
+    assert_eq!(restart_output.matches(advice).count(), 1, "{restart_output}");
 }

@@ -17,7 +17,7 @@ struct MockCluster {
     /// The level that the cluster may use, which its group has also adopted.
     level: u32,
     /// The highest level that each node supports.
-    knows: [u32; 2],
+    max_levels: [u32; 2],
     /// The process id of each node.
     pids: [u32; 2],
     /// The findings that a comparison of the replicas reports.
@@ -25,27 +25,27 @@ struct MockCluster {
     /// If set, every node refuses to restart with this reason.
     refusal: Option<&'static str>,
     /// The log of received calls that change or compare something.
-    done: Vec<String>,
+    recorded_calls: Vec<String>,
 }
 
 type Shared = Arc<Mutex<MockCluster>>;
 
 impl MockCluster {
-    fn begin(knows: [u32; 2]) -> (Site, Shared) {
-        let played = Arc::new(Mutex::new(Self {
+    fn start(supported_levels: [u32; 2]) -> (Site, Shared) {
+        let mock = Arc::new(Mutex::new(Self {
             level: 0,
-            knows,
+            max_levels: supported_levels,
             pids: [11, 12],
             findings: Vec::new(),
             refusal: None,
-            done: Vec::new(),
+            recorded_calls: Vec::new(),
         }));
         let mut site = Site::new();
         for number in 0..2 {
-            let played = played.clone();
-            site.mock_node(number, move |path| Some(played.lock().unwrap().answer(number, path)));
+            let mock = mock.clone();
+            site.mock_node(number, move |path| Some(mock.lock().unwrap().answer(number, path)));
         }
-        (site, played)
+        (site, mock)
     }
 
     fn answer(&mut self, number: usize, path: &str) -> (u16, String) {
@@ -54,7 +54,7 @@ impl MockCluster {
             GetNode::PATH => ok(&self.node(number, name)),
             GetUpgrade::PATH => ok(&self.directory()),
             CompareGroup::PATH => {
-                self.done.push("compare".to_owned());
+                self.recorded_calls.push("compare".to_owned());
                 let findings = self.findings.clone();
                 let (copies, copies_of) = (1, 1);
                 ok(&CopiesRow {
@@ -65,7 +65,7 @@ impl MockCluster {
             }
             RaiseLevel::PATH => {
                 self.level += 1;
-                self.done.push(format!("raise to {}", self.level));
+                self.recorded_calls.push(format!("raise to {}", self.level));
                 ok(&Done {})
             }
             RestartNode::PATH => match self.refusal {
@@ -75,7 +75,7 @@ impl MockCluster {
                 }
                 None => {
                     self.pids[number] += 100;
-                    self.done.push(format!("restart {name}"));
+                    self.recorded_calls.push(format!("restart {name}"));
                     ok(&Done {})
                 }
             },
@@ -104,7 +104,7 @@ impl MockCluster {
         NodeReport {
             cluster: "c".to_owned(),
             node,
-            version: version(self.knows[number]),
+            version: version(self.max_levels[number]),
             pid: self.pids[number],
             uptime_s: 1,
             shelves: Vec::new(),
@@ -124,7 +124,7 @@ impl MockCluster {
             backup: Vec::new(),
             held: Vec::new(),
             undeliverable: Default::default(),
-            knows: Some(self.knows[number]),
+            knows: Some(self.max_levels[number]),
             allowed: None,
         }
     }
@@ -132,20 +132,28 @@ impl MockCluster {
     fn directory(&self) -> UpgradeReport {
         let level = self.level;
         let next = level + 1;
-        let nodes = self.knows.iter().zip(["n1", "n2"]).map(|(knows, node)| NodeVersionRow {
-            node: node.to_owned(),
-            knows: Some(*knows),
-            program: Some(version(*knows)),
-        });
+        let nodes = self
+            .max_levels
+            .iter()
+            .zip(["n1", "n2"])
+            .map(|(max_level, node)| NodeVersionRow {
+                node: node.to_owned(),
+                knows: Some(*max_level),
+                program: Some(version(*max_level)),
+            });
         UpgradeReport {
             allowed: LevelRow { level, program: None },
             nodes: nodes.collect(),
             groups: vec![GroupLevelRow { group: 0, level }],
-            next: self.knows.iter().any(|knows| *knows >= next).then(|| NextLevelRow {
-                level: next,
-                program: version(next),
-                brings: "more of the same".to_owned(),
-            }),
+            next: self
+                .max_levels
+                .iter()
+                .any(|max_level| *max_level >= next)
+                .then(|| NextLevelRow {
+                    level: next,
+                    program: version(next),
+                    brings: "more of the same".to_owned(),
+                }),
         }
     }
 }
@@ -160,84 +168,89 @@ fn ok(reply: &impl Serialize) -> (u16, String) {
 }
 
 #[track_caller]
-fn ended(output: &Output, status: i32) -> (String, String) {
-    let [said, complained] = [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text).into_owned());
-    assert_eq!(output.status.code(), Some(status), "{said}\n{complained}");
-    (said, complained)
+fn assert_exit_status(output: &Output, status: i32) -> (String, String) {
+    let [stdout_text, stderr_text] =
+        [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text).into_owned());
+    assert_eq!(output.status.code(), Some(status), "{stdout_text}\n{stderr_text}");
+    (stdout_text, stderr_text)
 }
 
 #[test]
 fn piped_upgrade_status_shows_versions_active_and_next_level() {
-    let (site, _) = MockCluster::begin([1, 0]);
-    let (said, _) = ended(&site.output(&["upgrade", "status"]), 3);
+    let (site, _) = MockCluster::start([1, 0]);
+    let (stdout, _) = assert_exit_status(&site.output(&["upgrade", "status"]), 3);
     assert_eq!(
-        said,
+        stdout,
         "node\tn1\tup\t0.2.0\t1\nnode\tn2\tup\t0.1.0\t0\nlevel\t0\t\t\nnext\t1\t0.2.0\tmore of the same\tn2\n"
     );
-    let (site, _) = MockCluster::begin([0, 0]);
-    ended(&site.output(&["upgrade", "status"]), 0);
+    let (site, _) = MockCluster::start([0, 0]);
+    assert_exit_status(&site.output(&["upgrade", "status"]), 0);
 }
 
 #[test]
 fn finish_compares_replicas_and_raises_to_highest_common_level() {
-    let (site, played) = MockCluster::begin([2, 3]);
-    let (said, complained) = ended(&site.output(&["upgrade", "finish"]), 0);
+    let (site, mock) = MockCluster::start([2, 3]);
+    let (stdout, stderr) = assert_exit_status(&site.output(&["upgrade", "finish"]), 0);
     assert_eq!(
-        played.lock().unwrap().done,
+        mock.lock().unwrap().recorded_calls,
         ["compare", "raise to 1", "compare", "raise to 2"]
     );
-    assert!(said.starts_with("level 2 is in force; level 3 waits for n1"), "{said}");
-    let told = "bringing level 1. There is no way back to programs before 0.2.0 then. Level 1 brings more of the same";
-    assert!(complained.contains(told), "{complained}");
+    assert!(
+        stdout.starts_with("level 2 is in force; level 3 waits for n1"),
+        "{stdout}"
+    );
+    let expected_warning =
+        "bringing level 1. There is no way back to programs before 0.2.0 then. Level 1 brings more of the same";
+    assert!(stderr.contains(expected_warning), "{stderr}");
     // No further level is supported by all nodes.
-    played.lock().unwrap().done.clear();
-    let again = site.run(&["upgrade", "finish"]);
-    again.assert_is(1, &["not raised: n1 runs holdfast 0.3.0, which does not know level 3"]);
-    assert!(played.lock().unwrap().done.is_empty());
+    mock.lock().unwrap().recorded_calls.clear();
+    let second_finish = site.run(&["upgrade", "finish"]);
+    second_finish.assert_result(1, &["not raised: n1 runs holdfast 0.3.0, which does not know level 3"]);
+    assert!(mock.lock().unwrap().recorded_calls.is_empty());
 }
 
 #[test]
 fn finish_raises_nothing_while_copies_differ() {
-    let (site, played) = MockCluster::begin([1, 1]);
-    played.lock().unwrap().findings = vec!["its replica on n1/a differs from the others".to_owned()];
-    let differ = site.run(&["upgrade", "finish"]);
-    differ.assert_is(
+    let (site, mock) = MockCluster::start([1, 1]);
+    mock.lock().unwrap().findings = vec!["its replica on n1/a differs from the others".to_owned()];
+    let output = site.run(&["upgrade", "finish"]);
+    output.assert_result(
         1,
         &[
             "group 0: its replica on n1/a differs",
             "not raised: the replicas of group 0 differ: holdfast check",
         ],
     );
-    assert_eq!(played.lock().unwrap().done, ["compare"]);
+    assert_eq!(mock.lock().unwrap().recorded_calls, ["compare"]);
 }
 
 #[test]
 fn rolling_restart_is_sequential_and_reports_each_node() {
-    let (site, played) = MockCluster::begin([1, 0]);
-    let (said, _) = ended(&site.output(&["node", "restart", "--all"]), 0);
-    assert_eq!(played.lock().unwrap().done, ["restart n1", "restart n2"]);
-    let lines: Vec<&str> = said.lines().collect();
+    let (site, mock) = MockCluster::start([1, 0]);
+    let (stdout, _) = assert_exit_status(&site.output(&["node", "restart", "--all"]), 0);
+    assert_eq!(mock.lock().unwrap().recorded_calls, ["restart n1", "restart n2"]);
+    let lines: Vec<&str> = stdout.lines().collect();
     assert!(
         lines[0].starts_with("n1 serves again after ") && lines[0].ends_with(" s, holdfast 0.2.0"),
-        "{said}"
+        "{stdout}"
     );
     assert!(
         lines[1].starts_with("n2 serves again after ") && lines.len() == 2,
-        "{said}"
+        "{stdout}"
     );
 }
 
 #[test]
 fn rolling_restart_stops_at_a_node_without_a_service_manager() {
-    let (site, played) = MockCluster::begin([0, 0]);
-    played.lock().unwrap().refusal = Some("was not started by systemd: restart it as it was started");
+    let (site, mock) = MockCluster::start([0, 0]);
+    mock.lock().unwrap().refusal = Some("was not started by systemd: restart it as it was started");
     let refused = site.run(&["node", "restart", "n2", "n1"]);
-    refused.assert_is(
+    refused.assert_result(
         1,
         &["n2 was not started by systemd: restart it as it was started; n1 was left as it was"],
     );
-    assert!(played.lock().unwrap().done.is_empty());
+    assert!(mock.lock().unwrap().recorded_calls.is_empty());
     site.run(&["node", "restart", "n4"])
-        .assert_is(1, &["has no node n4: it has n1, n2"]);
-    site.run(&["node", "restart"]).assert_is(2, &["--all"]);
+        .assert_result(1, &["has no node n4: it has n1, n2"]);
+    site.run(&["node", "restart"]).assert_result(2, &["--all"]);
 }

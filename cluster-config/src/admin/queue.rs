@@ -146,8 +146,9 @@ impl FromStr for QueueReason {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let names = Self::ALL.map(|reason| reason.to_string());
-        let at = names.iter().position(|name| name.eq_ignore_ascii_case(text));
-        at.map(|at| Self::ALL[at])
+        let index = names.iter().position(|name| name.eq_ignore_ascii_case(text));
+        index
+            .map(|index| Self::ALL[index])
             .ok_or_else(|| format!("unknown reason, expected one of: {}", names.join(", ")))
     }
 }
@@ -192,7 +193,7 @@ impl QueueFilter {
             row.charged_to
                 .iter()
                 .chain([&row.sender])
-                .any(|own| is_same_address(from, own))
+                .any(|row_address| is_same_address(from, row_address))
         };
         let is_domain = |name: &String| Domain::new(name).is_ok_and(|name| name.as_str() == row.domain());
         let last_reply_contains = |needle: &String| {
@@ -210,9 +211,9 @@ impl QueueFilter {
     }
 }
 
-fn is_same_address(requested: &str, own: &str) -> bool {
-    requested.eq_ignore_ascii_case(own)
-        || Address::new(requested).is_ok_and(|requested| requested.quoted().eq_ignore_ascii_case(own))
+fn is_same_address(requested: &str, stored: &str) -> bool {
+    requested.eq_ignore_ascii_case(stored)
+        || Address::new(requested).is_ok_and(|requested| requested.quoted().eq_ignore_ascii_case(stored))
 }
 
 /// Counts the queued deliveries of a mail group.
@@ -256,7 +257,7 @@ pub struct QueueSum {
 impl QueueSum {
     /// The sum for a single delivery.
     #[must_use]
-    pub fn of(row: QueueRow, by: SumBy) -> Self {
+    pub fn from_row(row: QueueRow, by: SumBy) -> Self {
         let name = match by {
             SumBy::Domain => row.domain(),
             SumBy::Sender => row.charged_to.as_ref().unwrap_or(&row.sender),
@@ -305,8 +306,8 @@ pub struct UndeliverableMail {
 }
 
 impl std::iter::Sum for UndeliverableMail {
-    fn sum<I: Iterator<Item = Self>>(all: I) -> Self {
-        all.fold(Self::default(), |sum, other| Self {
+    fn sum<I: Iterator<Item = Self>>(amounts: I) -> Self {
+        amounts.fold(Self::default(), |sum, other| Self {
             messages: sum.messages.saturating_add(other.messages),
             bytes: sum.bytes.saturating_add(other.bytes),
         })

@@ -39,7 +39,7 @@ impl From<LevelMark> for LevelRow {
     fn from(mark: LevelMark) -> Self {
         Self {
             level: mark.level.0,
-            program: Some(mark.program).filter(|program| !program.is_empty()),
+            program: Some(mark.release).filter(|program| !program.is_empty()),
         }
     }
 }
@@ -80,12 +80,12 @@ pub struct NextLevelRow {
 impl NextLevelRow {
     /// Describes a level. Returns `None` if the level is newer than this release.
     #[must_use]
-    pub fn of(level: Level) -> Option<Self> {
+    pub fn for_level(level: Level) -> Option<Self> {
         let info = level.info()?;
         Some(Self {
             level: level.0,
-            program: info.program.to_owned(),
-            brings: info.brings.to_owned(),
+            program: info.release.to_owned(),
+            brings: info.summary.to_owned(),
         })
     }
 }

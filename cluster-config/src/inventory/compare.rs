@@ -15,8 +15,8 @@ impl Inventory {
             match (self.node(name), self.removed_node(name)) {
                 (Some(entry), _) => lines.extend(entry.differences(node)),
                 (None, Some(former)) => {
-                    let how = if former.is_refused { "refused" } else { "removed" };
-                    lines.push(format!("node {name} was {how}: take it out of the file, or run holdfast node add {name} for a new machine"));
+                    let verb = if former.is_refused { "refused" } else { "removed" };
+                    lines.push(format!("node {name} was {verb}: take it out of the file, or run holdfast node add {name} for a new machine"));
                 }
                 (None, None) => lines.push(format!(
                     "node {name} is only in the file: holdfast node add {name} adds it"
@@ -24,9 +24,9 @@ impl Inventory {
             }
         }
         for NodeEntry { name, reach, .. } in self.nodes.iter().filter(|node| config.node(&node.name).is_none()) {
-            let at = reach.as_ref().map(|reach| format!(" at {reach}")).unwrap_or_default();
+            let location = reach.as_ref().map(|reach| format!(" at {reach}")).unwrap_or_default();
             lines.push(format!(
-                "node {name}{at} is missing from the cluster file: add it there"
+                "node {name}{location} is missing from the cluster file: add it there"
             ));
         }
         lines
@@ -60,7 +60,7 @@ impl NodeEntry {
     /// Lists the differences from the node's table in a cluster file, one line each.
     #[must_use]
     pub fn differences(&self, config: &NodeConfig) -> Vec<String> {
-        let (name, configured, mut lines) = (&self.name, NodeEndpoint::of(config), Vec::new());
+        let (name, configured, mut lines) = (&self.name, NodeEndpoint::from_config(config), Vec::new());
         if config.id.is_some_and(|id| id != self.id) {
             lines.push(format!("node {name} has the id {} in the cluster", self.id));
         }
@@ -70,20 +70,20 @@ impl NodeEntry {
             ));
         }
         for dir in &config.shelves {
-            let place = format!("{name}/{}", dir.name);
+            let shelf_name = format!("{name}/{}", dir.name);
             let Some(shelf) = self.shelf(dir.name.as_str()) else {
                 lines.push(format!(
-                    "shelf {place} is only in the file: take it out, or run holdfast shelf add {place}"
+                    "shelf {shelf_name} is only in the file: take it out, or run holdfast shelf add {shelf_name}"
                 ));
                 continue;
             };
-            let mut configured = ShelfEntry::of(shelf.id, dir);
+            let mut configured = ShelfEntry::from_config(shelf.id, dir);
             if self.reach.is_none() {
                 // A bootstrap plan has no weights. The node registers its weights together with its address.
                 configured.weight = shelf.weight;
             }
             if configured != *shelf {
-                lines.push(format!("shelf {place} has {} in the cluster, and {} in the file: holdfast shelf add {place} applies the file's values", shelf.describe_attributes(), configured.describe_attributes()));
+                lines.push(format!("shelf {shelf_name} has {} in the cluster, and {} in the file: holdfast shelf add {shelf_name} applies the file's values", shelf.describe_attributes(), configured.describe_attributes()));
             }
         }
         for shelf in self.shelves_missing_from(config) {
@@ -102,19 +102,19 @@ impl NodeEntry {
     }
 
     fn as_config(&self) -> Option<NodeConfig> {
-        let reach = self.reach.as_ref()?;
-        let admin = reach
+        let endpoint = self.reach.as_ref()?;
+        let admin = endpoint
             .admin_port
             .map(|port| (Listener::Admin, ListenerBinding { bind: Vec::new(), port }));
         Some(NodeConfig {
             name: self.name.parse().ok()?,
             id: Some(self.id),
-            host: reach.host.clone(),
+            host: endpoint.host.clone(),
             public_addresses: Vec::new(),
             sender: None,
             state_dir: PathBuf::new(),
             lmtp_socket: None,
-            base_port: reach
+            base_port: endpoint
                 .admin_port
                 .map_or(0, |port| port.saturating_sub(Listener::Admin.standard_port())),
             listeners: admin.into_iter().collect(),

@@ -18,13 +18,13 @@ use rustls::server::danger::ClientCertVerifier;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use super::{Credentials, TlsError, client_verifier, peer_admin, provider, setup_error};
-use crate::limits::{PASS_CLOCK_SLACK_S, PASS_MINUTES_MAX};
+use crate::limits::{SIGN_IN_CLOCK_SKEW_S, SIGN_IN_TOKEN_MINUTES_MAX};
 
-const WHAT: &str = "a pass for the service page";
+const ERROR_CONTEXT: &str = "a pass for the service page";
 
 /// The signed bytes. The prefix separates them from everything else that this key signs.
-fn signed_part(end_s: u64) -> Vec<u8> {
-    [b"holdfast service page pass 1\0".as_slice(), &end_s.to_be_bytes()].concat()
+fn signed_part(expiry_s: u64) -> Vec<u8> {
+    [b"holdfast service page pass 1\0".as_slice(), &expiry_s.to_be_bytes()].concat()
 }
 
 impl Credentials {
@@ -33,16 +33,16 @@ impl Credentials {
     ///
     /// # Errors
     /// When the key is not a P-256 key.
-    pub fn sign_in_token(&self, end_s: u64) -> Result<String, TlsError> {
+    pub fn sign_in_token(&self, expiry_s: u64) -> Result<String, TlsError> {
         let key = provider().key_provider.load_private_key(self.key.clone_key());
-        let key = key.map_err(|error| setup_error(WHAT, &error))?;
+        let key = key.map_err(|error| setup_error(ERROR_CONTEXT, &error))?;
         let signer = key.choose_scheme(&[SignatureScheme::ECDSA_NISTP256_SHA256]);
         let signer = signer.ok_or(TlsError::WrongRole("an administrator"))?;
         let signature = signer
-            .sign(&signed_part(end_s))
-            .map_err(|error| setup_error(WHAT, &error))?;
-        let length = u8::try_from(signature.len()).map_err(|error| setup_error(WHAT, &error))?;
-        let parts: [&[u8]; 4] = [&end_s.to_be_bytes(), &[length], &signature, &self.chain[0]];
+            .sign(&signed_part(expiry_s))
+            .map_err(|error| setup_error(ERROR_CONTEXT, &error))?;
+        let length = u8::try_from(signature.len()).map_err(|error| setup_error(ERROR_CONTEXT, &error))?;
+        let parts: [&[u8]; 4] = [&expiry_s.to_be_bytes(), &[length], &signature, &self.chain[0]];
         Ok(URL_SAFE_NO_PAD.encode(parts.concat()))
     }
 }
@@ -53,7 +53,7 @@ pub struct SignInToken {
     /// The name in the certificate.
     pub administrator: String,
     /// Seconds until the token expires.
-    pub left_s: u64,
+    pub remaining_s: u64,
 }
 
 /// Verifies sign-in tokens against the cluster's CA.
@@ -64,8 +64,8 @@ impl SignInTokenVerifier {
     ///
     /// # Errors
     /// When the credentials trust no CA.
-    pub fn new(own: &Credentials) -> Result<Self, TlsError> {
-        client_verifier(own, WHAT).map(Self)
+    pub fn new(credentials: &Credentials) -> Result<Self, TlsError> {
+        client_verifier(credentials, ERROR_CONTEXT).map(Self)
     }
 
     /// Verifies a token. Returns `None` unless an administrator has signed `text` and it is valid at `now_s`, in seconds since
@@ -73,19 +73,27 @@ impl SignInTokenVerifier {
     #[must_use]
     pub fn check(&self, text: &str, now_s: u64) -> Option<SignInToken> {
         let bytes = URL_SAFE_NO_PAD.decode(text).ok()?;
-        let (end, rest) = bytes.split_first_chunk()?;
+        let (expiry_bytes, rest) = bytes.split_first_chunk()?;
         let (length, rest) = rest.split_first()?;
         let (signature, certificate) = rest.split_at_checked(usize::from(*length))?;
-        let end_s = u64::from_be_bytes(*end);
-        let allowed = 1..=PASS_MINUTES_MAX * 60 + PASS_CLOCK_SLACK_S;
-        let left_s = end_s.checked_sub(now_s).filter(|left_s| allowed.contains(left_s))?;
+        let expiry_s = u64::from_be_bytes(*expiry_bytes);
+        let allowed_lifetime_s = 1..=SIGN_IN_TOKEN_MINUTES_MAX * 60 + SIGN_IN_CLOCK_SKEW_S;
+        let left_s = expiry_s
+            .checked_sub(now_s)
+            .filter(|left_s| allowed_lifetime_s.contains(left_s))?;
         let chain = [CertificateDer::from(certificate)];
         let now = UnixTime::since_unix_epoch(Duration::from_secs(now_s));
         self.0.verify_client_cert(&chain[0], &[], now).ok()?;
-        let (_, read) = X509Certificate::from_der(certificate).ok()?;
-        let key = UnparsedPublicKey::new(&ECDSA_P256_SHA256_ASN1, &read.public_key().subject_public_key.data);
-        key.verify(&signed_part(end_s), signature).ok()?;
+        let (_, parsed_certificate) = X509Certificate::from_der(certificate).ok()?;
+        let key = UnparsedPublicKey::new(
+            &ECDSA_P256_SHA256_ASN1,
+            &parsed_certificate.public_key().subject_public_key.data,
+        );
+        key.verify(&signed_part(expiry_s), signature).ok()?;
         let administrator = peer_admin(&chain).ok()?;
-        Some(SignInToken { administrator, left_s })
+        Some(SignInToken {
+            administrator,
+            remaining_s: left_s,
+        })
     }
 }

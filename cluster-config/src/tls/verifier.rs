@@ -31,16 +31,16 @@ impl<V: ?Sized> Verifier<V> {
         &self,
         chain: &[CertificateDer<'_>],
         now: UnixTime,
-        by_authority: impl FnOnce(&CertificateDer<'_>, UnixTime) -> Result<T, Error>,
+        verify_with_ca: impl FnOnce(&CertificateDer<'_>, UnixTime) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        let Some(lineage) = Lineage::of(chain) else {
-            return by_authority(chain.first().ok_or(Error::NoCertificatesPresented)?, now);
+        let Some(lineage) = Lineage::from_chain(chain) else {
+            return verify_with_ca(chain.first().ok_or(Error::NoCertificatesPresented)?, now);
         };
-        let at = match self.known_keys.has_admitted(&lineage) {
+        let validation_time = match self.known_keys.has_admitted(&lineage) {
             true => UnixTime::since_unix_epoch(Duration::from_secs(lineage.admitted_s())),
             false => now,
         };
-        let verified = by_authority(&chain[lineage.renewals() as usize], at)?;
+        let verified = verify_with_ca(&chain[lineage.renewals() as usize], validation_time)?;
         if !lineage.has_valid_signatures() {
             return Err(CertificateError::BadSignature.into());
         }
@@ -80,15 +80,20 @@ macro_rules! signatures_as_usual {
 impl ServerCertVerifier for Verifier<dyn ServerCertVerifier> {
     fn verify_server_cert(
         &self,
-        first: &CertificateDer<'_>,
-        rest: &[CertificateDer<'_>],
+        end_entity: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
         name: &ServerName<'_>,
         _ocsp: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        self.verify(&[from_ref(first), rest].concat(), now, |admission, at| {
-            self.authority.verify_server_cert(admission, &[], name, &[], at)
-        })
+        self.verify(
+            &[from_ref(end_entity), intermediates].concat(),
+            now,
+            |admission, validation_time| {
+                self.authority
+                    .verify_server_cert(admission, &[], name, &[], validation_time)
+            },
+        )
     }
 
     signatures_as_usual!();
@@ -101,13 +106,15 @@ impl ClientCertVerifier for Verifier<dyn ClientCertVerifier> {
 
     fn verify_client_cert(
         &self,
-        first: &CertificateDer<'_>,
-        rest: &[CertificateDer<'_>],
+        end_entity: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
         now: UnixTime,
     ) -> Result<ClientCertVerified, Error> {
-        self.verify(&[from_ref(first), rest].concat(), now, |admission, at| {
-            self.authority.verify_client_cert(admission, &[], at)
-        })
+        self.verify(
+            &[from_ref(end_entity), intermediates].concat(),
+            now,
+            |admission, validation_time| self.authority.verify_client_cert(admission, &[], validation_time),
+        )
     }
 
     signatures_as_usual!();

@@ -35,7 +35,9 @@ pub(super) fn check(report: &mut Report<'_>, table: &InboundTable, outbound: Opt
     }
     let resolvers = match (&table.resolvers, outbound) {
         (None, Some(outbound)) => outbound.resolvers.clone(),
-        (own, _) => Vec::from_iter(items(own).filter_map(|text| resolver(report, "inbound: resolvers", text))),
+        (configured, _) => {
+            Vec::from_iter(items(configured).filter_map(|text| resolver(report, "inbound: resolvers", text)))
+        }
     };
     let (mut zones, mut lists, mut filters) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
     let relays = table.trusted_relays.as_ref();
@@ -82,7 +84,7 @@ fn check_not_empty(report: &mut Report<'_>, key: &str, list: &Option<List>) {
 }
 
 fn block_list(report: &mut Report<'_>, table: &BlockListTable, used_names: &mut BTreeSet<Name>) -> Option<BlockList> {
-    let key = |rest: &str| format!("inbound: block_list {}: {rest}", table.name.get_ref());
+    let key = |suffix: &str| format!("inbound: block_list {}: {suffix}", table.name.get_ref());
     check_not_empty(report, &key("hits"), &table.hits);
     for text in items(&table.hits).filter(|text| !text.get_ref().starts_with("127.")) {
         let advice = "write answers of the list, as 127.0.0.2 or 127.0.0.4/30";
@@ -112,7 +114,7 @@ fn subscription(
     table: &SubscriptionTable,
     used_names: &mut BTreeSet<Name>,
 ) -> Option<Subscription> {
-    let key = |rest: &str| format!("inbound: subscription {}: {rest}", table.name.get_ref());
+    let key = |suffix: &str| format!("inbound: subscription {}: {suffix}", table.name.get_ref());
     let name = unique_name(report, &key("name"), &table.name, used_names);
     let (hours, range) = (table.max_age_hours.as_ref(), 1..=LIST_AGE_HOURS_MAX);
     let hours = report.number(&key("max_age_hours"), hours, range, LIST_AGE_HOURS_DEFAULT);
@@ -138,31 +140,36 @@ fn subscription(
 
 fn filter(report: &mut Report<'_>, table: &FilterTable, used_names: &mut BTreeSet<Name>) -> Option<FilterConfig> {
     let kind = *table.kind.get_ref();
-    let by_kind = Spanned::new(table.kind.span(), kind.to_string());
-    let name = table.name.as_ref().unwrap_or(&by_kind);
-    let key = |rest: &str| format!("inbound: filter {}: {rest}", name.get_ref());
-    let (port, learn_port, bytes, when_absent) = match kind {
+    let default_name = Spanned::new(table.kind.span(), kind.to_string());
+    let name = table.name.as_ref().unwrap_or(&default_name);
+    let key = |key_name: &str| format!("inbound: filter {}: {key_name}", name.get_ref());
+    let (port, learn_port, default_bytes_max, when_absent) = match kind {
         FilterKind::Rspamd => (11_333, 11_334, RSPAMD_BYTES_DEFAULT, WhenAbsent::Deliver),
         FilterKind::Spamd => (783, 783, SPAMD_BYTES_DEFAULT, WhenAbsent::Deliver),
         FilterKind::Clamd => (3_310, 3_310, CLAMD_BYTES_DEFAULT, WhenAbsent::Defer),
     };
-    for (rest, span) in inapplicable_keys(table) {
+    for (key_name, span) in inapplicable_keys(table) {
         let what = format!("a filter of the kind {kind} does not use it");
-        report.add(Some(span), &key(rest), what, "leave this out");
+        report.add(Some(span), &key(key_name), what, "leave this out");
     }
     check_not_empty(report, &key("domains"), &table.domains);
     let (timeout, range) = (table.timeout_s.as_ref(), 1..=FILTER_TIMEOUT_S_MAX);
     let timeout_s = report.number(&key("timeout_s"), timeout, range, FILTER_TIMEOUT_S_DEFAULT);
-    let (score, largest) = (table.refuse_score.as_ref(), table.message_bytes_max.as_ref());
+    let (score, bytes_max) = (table.refuse_score.as_ref(), table.message_bytes_max.as_ref());
     let learn_hosts = table.learn_hosts.as_ref();
     Some(FilterConfig {
         kind,
         hosts: hosts(report, &key("hosts"), &table.hosts, port),
         timeout: Duration::from_secs(timeout_s.into()),
-        when_absent: optional_value(&table.when_absent).unwrap_or(when_absent),
-        at_most: optional_value(&table.at_most).unwrap_or(AtMost::Refuse),
+        on_unavailable: optional_value(&table.when_absent).unwrap_or(when_absent),
+        max_action: optional_value(&table.at_most).unwrap_or(AtMost::Refuse),
         refuse_score: score.map(|_| report.number(&key("refuse_score"), score, 1..=u32::from(u16::MAX), 1)),
-        message_bytes_max: report.number(&key("message_bytes_max"), largest, 1..=MESSAGE_BYTES_MAX, bytes),
+        message_bytes_max: report.number(
+            &key("message_bytes_max"),
+            bytes_max,
+            1..=MESSAGE_BYTES_MAX,
+            default_bytes_max,
+        ),
         domains: domains(report, &key("domains"), &table.domains),
         learn_hosts: learn_hosts.map_or_else(Vec::new, |list| hosts(report, &key("learn_hosts"), list, learn_port)),
         password_file: table.password_file.as_ref().map(|file| report.path(file.get_ref())),
@@ -176,24 +183,24 @@ fn inapplicable_keys(table: &FilterTable) -> impl Iterator<Item = (&'static str,
     let score = table.refuse_score.as_ref().filter(|_| kind != FilterKind::Spamd);
     let learn = table.learn_hosts.as_ref().filter(|_| kind == FilterKind::Clamd);
     let password = table.password_file.as_ref().filter(|_| kind != FilterKind::Rspamd);
-    let all = [
-        score.map(|given| ("refuse_score", given.span())),
-        learn.map(|given| ("learn_hosts", given.span())),
-        password.map(|given| ("password_file", given.span())),
+    let keys = [
+        score.map(|value| ("refuse_score", value.span())),
+        learn.map(|value| ("learn_hosts", value.span())),
+        password.map(|value| ("password_file", value.span())),
     ];
-    all.into_iter().flatten()
+    keys.into_iter().flatten()
 }
 
 fn hosts(report: &mut Report<'_>, key: &str, list: &List, port: u16) -> Vec<FilterHost> {
     let advice =
         format!("write hosts as 127.0.0.1, filter.example.org:{port} or [::1]:{port}, or the path of a socket");
-    let written = list.get_ref();
-    if !(1..=INBOUND_TABLES_MAX).contains(&written.len()) {
-        let what = format!("there are {}, and not 1 to {INBOUND_TABLES_MAX}", written.len());
+    let entries = list.get_ref();
+    if !(1..=INBOUND_TABLES_MAX).contains(&entries.len()) {
+        let what = format!("there are {}, and not 1 to {INBOUND_TABLES_MAX}", entries.len());
         report.add(Some(list.span()), key, what, &advice);
     }
     let mut hosts = Vec::new();
-    for text in written {
+    for text in entries {
         let what = match host(text.get_ref(), port) {
             None => format!("{:?} is not a host", text.get_ref()),
             Some(host) if hosts.contains(&host) => format!("{host} is listed twice"),

@@ -12,10 +12,12 @@ use crate::listener::{Listener, ListenerBinding, Transport};
 /// `nodes` are the entries of `tables` that are individually valid. Both are in file order.
 pub(super) fn check(report: &mut Report<'_>, tables: &[NodeTable], nodes: &[NodeConfig]) {
     check_unique_names_and_ids(report, tables);
-    let located: Vec<Located<'_>> = nodes.iter().filter_map(|node| Located::of(tables, node)).collect();
-    for (at, node) in located.iter().enumerate() {
-        let before = located[..at].iter().filter(|other| other.node.host == node.node.host);
-        let mut same_host: Vec<&Located<'_>> = before.collect();
+    let located: Vec<LocatedNode<'_>> = nodes.iter().filter_map(|node| LocatedNode::of(tables, node)).collect();
+    for (index, node) in located.iter().enumerate() {
+        let earlier_nodes = located[..index]
+            .iter()
+            .filter(|other| other.node.host == node.node.host);
+        let mut same_host: Vec<&LocatedNode<'_>> = earlier_nodes.collect();
         if let Some(what) = same_host.iter().find_map(|other| describe_duplicate_node(node, other)) {
             let advice = "correct the host, or give each node of one machine its own base_port and directories";
             report.add(Some(node.table.host.span()), &node.key("host"), what, advice);
@@ -31,12 +33,12 @@ pub(super) fn check(report: &mut Report<'_>, tables: &[NodeTable], nodes: &[Node
 }
 
 /// A node with its table, which has the source position of each value.
-struct Located<'a> {
+struct LocatedNode<'a> {
     node: &'a NodeConfig,
     table: &'a NodeTable,
 }
 
-impl<'a> Located<'a> {
+impl<'a> LocatedNode<'a> {
     fn of(tables: &'a [NodeTable], node: &'a NodeConfig) -> Option<Self> {
         let table = tables.iter().find(|table| table.name.get_ref() == node.name.as_str())?;
         Some(Self { node, table })
@@ -46,15 +48,15 @@ impl<'a> Located<'a> {
         self.table.name.span()
     }
 
-    fn key(&self, rest: &str) -> String {
-        format!("node {}: {rest}", self.node.name)
+    fn key(&self, suffix: &str) -> String {
+        format!("node {}: {suffix}", self.node.name)
     }
 }
 
 fn check_unique_names_and_ids(report: &mut Report<'_>, tables: &[NodeTable]) {
-    for (at, table) in tables.iter().enumerate() {
+    for (index, table) in tables.iter().enumerate() {
         let name = table.name.get_ref();
-        if tables[..at].iter().any(|other| other.name.get_ref() == name) {
+        if tables[..index].iter().any(|other| other.name.get_ref() == name) {
             let what = format!("two nodes are called {name}");
             report.add(
                 Some(table.name.span()),
@@ -64,7 +66,7 @@ fn check_unique_names_and_ids(report: &mut Report<'_>, tables: &[NodeTable]) {
             );
         }
         let Some(id) = &table.id else { continue };
-        let other = tables[..at].iter().find(|other| {
+        let other = tables[..index].iter().find(|other| {
             let other = other.id.as_ref().map(toml::Spanned::get_ref);
             other.is_some_and(|other| other.eq_ignore_ascii_case(id.get_ref()))
         });
@@ -77,38 +79,42 @@ fn check_unique_names_and_ids(report: &mut Report<'_>, tables: &[NodeTable]) {
 }
 
 /// If two nodes of one host share several ports, describes all their conflicts in one line, since these have a single cause.
-fn describe_duplicate_node(node: &Located<'_>, other: &Located<'_>) -> Option<String> {
+fn describe_duplicate_node(node: &LocatedNode<'_>, other: &LocatedNode<'_>) -> Option<String> {
     let (ours, theirs) = (&node.node.listeners, &other.node.listeners);
-    let shared = ours
-        .iter()
-        .filter(|(listener, at)| theirs.get(listener).is_some_and(|taken| bindings_overlap(at, taken)));
+    let shared = ours.iter().filter(|(listener, binding)| {
+        theirs
+            .get(listener)
+            .is_some_and(|other_use| bindings_overlap(binding, other_use))
+    });
     let ports = Some(shared.count()).filter(|ports| *ports > 1)?;
     let (name, host) = (&other.node.name, &node.node.host);
     let mut what = format!("node {name} is on {host} too, and uses the same {ports} ports");
-    let taken = used_paths(other);
-    for own in used_paths(node) {
-        if taken.iter().any(|taken| taken.path == own.path) {
-            what += &format!(", {}", own.path.display());
+    let other_use = used_paths(other);
+    for node_path in used_paths(node) {
+        if other_use.iter().any(|other_use| other_use.path == node_path.path) {
+            what += &format!(", {}", node_path.path.display());
         }
     }
     Some(what)
 }
 
-fn check_ports(report: &mut Report<'_>, node: &Located<'_>, same_host: &[&Located<'_>]) {
-    for (listener, at) in &node.node.listeners {
+fn check_ports(report: &mut Report<'_>, node: &LocatedNode<'_>, same_host: &[&LocatedNode<'_>]) {
+    for (listener, binding) in &node.node.listeners {
         for other in same_host.iter().copied().chain([node]) {
-            let own = std::ptr::eq(other.node, node.node);
-            let clash = other.node.listeners.iter().find(|(candidate, taken)| {
+            let is_same_node = std::ptr::eq(other.node, node.node);
+            let clash = other.node.listeners.iter().find(|(candidate, other_binding)| {
                 // If two listeners of one node conflict, the later one is reported.
-                let earlier = !own || *candidate < listener;
+                let is_earlier = !is_same_node || *candidate < listener;
                 let is_shared = |transport| candidate.uses(transport) && listener.uses(transport);
-                earlier && (is_shared(Transport::Tcp) || is_shared(Transport::Udp)) && bindings_overlap(at, taken)
+                is_earlier
+                    && (is_shared(Transport::Tcp) || is_shared(Transport::Udp))
+                    && bindings_overlap(binding, other_binding)
             });
-            if let Some((taken_by, _)) = clash {
+            if let Some((other_listener, _)) = clash {
                 let what = format!(
                     "port {} is also used by {} on node {}",
-                    at.port,
-                    taken_by.name(),
+                    binding.port,
+                    other_listener.name(),
                     other.node.name
                 );
                 let span = node
@@ -128,10 +134,10 @@ fn check_ports(report: &mut Report<'_>, node: &Located<'_>, same_host: &[&Locate
     }
 }
 
-fn bindings_overlap(one: &ListenerBinding, other: &ListenerBinding) -> bool {
+fn bindings_overlap(binding: &ListenerBinding, other: &ListenerBinding) -> bool {
     let overlap =
         |a: &IpAddr, b: &IpAddr| a == b || (a.is_ipv4() == b.is_ipv4() && (a.is_unspecified() || b.is_unspecified()));
-    one.port == other.port && one.bind.iter().any(|a| other.bind.iter().any(|b| overlap(a, b)))
+    binding.port == other.port && binding.bind.iter().any(|a| other.bind.iter().any(|b| overlap(a, b)))
 }
 
 /// The purpose of a path. A shelf may be inside its node's state directory, and nothing may be inside a shelf.
@@ -145,15 +151,15 @@ enum PathPurpose {
 struct UsedPath {
     path: PathBuf,
     purpose: PathPurpose,
-    what: String,
+    key: String,
     span: Range<usize>,
 }
 
-fn used_paths(node: &Located<'_>) -> Vec<UsedPath> {
+fn used_paths(node: &LocatedNode<'_>) -> Vec<UsedPath> {
     let mut used = vec![UsedPath {
         path: node.node.state_dir.clone(),
         purpose: PathPurpose::State,
-        what: node.key("state_dir"),
+        key: node.key("state_dir"),
         span: node.table.state_dir.span(),
     }];
     for shelf in &node.node.shelves {
@@ -165,7 +171,7 @@ fn used_paths(node: &Located<'_>) -> Vec<UsedPath> {
         used.push(UsedPath {
             path: shelf.path.clone(),
             purpose: PathPurpose::Shelf,
-            what: node.key(&format!("shelf {}: path", shelf.name)),
+            key: node.key(&format!("shelf {}: path", shelf.name)),
             span: table.map_or_else(|| node.span(), |table| table.path.span()),
         });
     }
@@ -173,47 +179,47 @@ fn used_paths(node: &Located<'_>) -> Vec<UsedPath> {
         used.push(UsedPath {
             path: socket.path.clone(),
             purpose: PathPurpose::Socket,
-            what: node.key("lmtp_socket"),
+            key: node.key("lmtp_socket"),
             span: table.span(),
         });
     }
     used
 }
 
-fn check_paths(report: &mut Report<'_>, node: &Located<'_>, same_host: &[&Located<'_>]) {
-    let mut before: Vec<UsedPath> = same_host.iter().flat_map(|other| used_paths(other)).collect();
+fn check_paths(report: &mut Report<'_>, node: &LocatedNode<'_>, same_host: &[&LocatedNode<'_>]) {
+    let mut earlier_paths: Vec<UsedPath> = same_host.iter().flat_map(|other| used_paths(other)).collect();
     for path in used_paths(node) {
         if path.purpose != PathPurpose::Socket && path.path.parent().is_none() {
             let advice = "choose a directory of its own";
             report.add(
                 Some(path.span.clone()),
-                &path.what,
+                &path.key,
                 "it is the root of the file system",
                 advice,
             );
         }
-        for other in &before {
+        for other in &earlier_paths {
             if let Some((what, advice)) = conflict(&path, other) {
-                report.add(Some(path.span.clone()), &path.what, what, advice);
+                report.add(Some(path.span.clone()), &path.key, what, advice);
             }
         }
-        before.push(path);
+        earlier_paths.push(path);
     }
 }
 
 fn conflict(path: &UsedPath, other: &UsedPath) -> Option<(String, &'static str)> {
     if path.path == other.path {
-        let what = format!("{} is also used by {}", path.path.display(), other.what);
+        let what = format!("{} is also used by {}", path.path.display(), other.key);
         return Some((what, "give each its own"));
     }
-    let lies_in =
+    let is_inside_shelf =
         |inner: &Path, outer: &UsedPath| outer.purpose == PathPurpose::Shelf && inner.starts_with(&outer.path);
-    if lies_in(&path.path, other) {
-        let what = format!("{} lies inside {}", path.path.display(), other.what);
+    if is_inside_shelf(&path.path, other) {
+        let what = format!("{} lies inside {}", path.path.display(), other.key);
         return Some((what, "choose directories beside each other"));
     }
-    if lies_in(&other.path, path) {
-        let what = format!("{} contains {}", path.path.display(), other.what);
+    if is_inside_shelf(&other.path, path) {
+        let what = format!("{} contains {}", path.path.display(), other.key);
         return Some((what, "choose directories beside each other"));
     }
     None

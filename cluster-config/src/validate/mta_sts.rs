@@ -41,7 +41,7 @@ pub(super) fn check(
     }
     let mx = match &table.mx {
         Some(list) => Vec::from_iter(list.get_ref().iter().filter_map(|text| pattern(report, text))),
-        None => own_hosts(service),
+        None => default_mx_hosts(service),
     };
     let count = table.mx.as_ref().map_or(mx.len(), |list| list.get_ref().len());
     if !(1..=MTA_STS_MX_MAX).contains(&count) {
@@ -60,16 +60,18 @@ pub(super) fn check(
 
 /// Validates a host name with an optional `*.` prefix.
 fn pattern(report: &mut Report<'_>, text: &Spanned<String>) -> Option<String> {
-    let written = text.get_ref().as_str();
-    let (star, name) = written.strip_prefix("*.").map_or(("", written), |name| ("*.", name));
+    let pattern_text = text.get_ref().as_str();
+    let (star, name) = pattern_text
+        .strip_prefix("*.")
+        .map_or(("", pattern_text), |name| ("*.", name));
     let name = service_name(report, "mta_sts: mx", &Spanned::new(text.span(), name.to_owned()))?;
     Some(format!("{star}{name}"))
 }
 
 /// The host names by which an MX record may refer to the nodes.
-fn own_hosts(service: &ServiceConfig) -> Vec<String> {
-    let of_role = service.role_names.get(&MailRole::Smtp).into_iter().flatten();
-    let mut hosts = Vec::from_iter(of_role.chain(&service.names).map(Domain::to_string));
+fn default_mx_hosts(service: &ServiceConfig) -> Vec<String> {
+    let smtp_names = service.role_names.get(&MailRole::Smtp).into_iter().flatten();
+    let mut hosts = Vec::from_iter(smtp_names.chain(&service.names).map(Domain::to_string));
     hosts.extend(service.zone.as_ref().map(crate::dns::mx_name));
     hosts.retain(|host| host.contains('.'));
     // The order of names in the cluster file must not affect the policy id.

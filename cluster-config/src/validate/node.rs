@@ -62,22 +62,22 @@ fn lmtp_socket(report: &mut Report<'_>, key: &str, table: &NodeTable) -> Option<
         }
     }
     let path = table.lmtp_socket.as_ref()?;
-    let whole = report.path(path.get_ref());
-    if whole.as_os_str().len() > SOCKET_PATH_BYTES_MAX {
-        let what = format!("{} is too long for a socket", whole.display());
+    let resolved = report.path(path.get_ref());
+    if resolved.as_os_str().len() > SOCKET_PATH_BYTES_MAX {
+        let what = format!("{} is too long for a socket", resolved.display());
         let advice = format!("choose a path of at most {SOCKET_PATH_BYTES_MAX} bytes, such as /run/holdfast/lmtp");
         report.add(Some(path.span()), &format!("{key}: lmtp_socket"), what, advice);
     }
     Some(LmtpSocket {
-        path: whole,
+        path: resolved,
         group: group.map(|group| group.get_ref().clone()),
     })
 }
 
 /// Whether this is a valid Unix group name.
 fn is_group_name(text: &str) -> bool {
-    let fits = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.$@".contains(&byte);
-    (1..=GROUP_NAME_BYTES_MAX).contains(&text.len()) && !text.starts_with('-') && text.bytes().all(fits)
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.$@".contains(&byte);
+    (1..=GROUP_NAME_BYTES_MAX).contains(&text.len()) && !text.starts_with('-') && text.bytes().all(is_allowed)
 }
 
 fn host(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> Option<String> {
@@ -118,60 +118,63 @@ fn listeners(
     table: &NodeTable,
     service: &ServiceConfig,
 ) -> BTreeMap<Listener, ListenerBinding> {
-    for (name, given) in &table.listeners {
+    for (name, listener_table) in &table.listeners {
         if !Listener::ALL.iter().any(|listener| listener.name() == name) {
-            let known = Listener::ALL.map(Listener::name).join(", ");
+            let valid_names = Listener::ALL.map(Listener::name).join(", ");
             let key = format!("{key}: listeners");
             report.add(
-                Some(given.span()),
+                Some(listener_table.span()),
                 &key,
                 format!("there is no listener {name}"),
-                format!("valid listeners are {known}"),
+                format!("valid listeners are {valid_names}"),
             );
         }
     }
     let default_bind = addresses(report, &format!("{key}: bind"), table.bind.as_ref());
     let default_bind = default_bind.unwrap_or_else(|| vec![IpAddr::V4(Ipv4Addr::UNSPECIFIED)]);
-    let on = Listener::ALL.into_iter().filter_map(|listener| {
-        let given = table.listeners.get(listener.name());
-        if listener.is_web() && !service.web && given.is_none() {
+    let enabled_listeners = Listener::ALL.into_iter().filter_map(|listener| {
+        let listener_table = table.listeners.get(listener.name());
+        if listener.is_web() && !service.web && listener_table.is_none() {
             return None;
         }
-        listen_at(report, key, table, listener, given, &default_bind).map(|at| (listener, at))
+        listener_binding(report, key, table, listener, listener_table, &default_bind).map(|binding| (listener, binding))
     });
-    on.collect()
+    enabled_listeners.collect()
 }
 
-fn listen_at(
+fn listener_binding(
     report: &mut Report<'_>,
     key: &str,
     table: &NodeTable,
     listener: Listener,
-    given: Option<&Spanned<ListenerTable>>,
+    listener_table: Option<&Spanned<ListenerTable>>,
     default_bind: &[IpAddr],
 ) -> Option<ListenerBinding> {
     let node = key;
     let key = format!("{node}: listeners: {}", listener.name());
-    let span = given.map_or_else(|| table.name.span(), Spanned::span);
-    let given = given.map(Spanned::get_ref);
-    if given.is_some_and(|given| given.enabled == Some(false)) {
+    let span = listener_table.map_or_else(|| table.name.span(), Spanned::span);
+    let listener_table = listener_table.map(Spanned::get_ref);
+    if listener_table.is_some_and(|listener_table| listener_table.enabled == Some(false)) {
         return None;
     }
     let bind = addresses(
         report,
         &format!("{key}: bind"),
-        given.and_then(|given| given.bind.as_ref()),
+        listener_table.and_then(|listener_table| listener_table.bind.as_ref()),
     );
-    let local = || vec![IpAddr::V4(Ipv4Addr::LOCALHOST)];
+    let loopback = || vec![IpAddr::V4(Ipv4Addr::LOCALHOST)];
     let bind = bind.unwrap_or_else(|| {
         if listener.is_local() {
-            local()
+            loopback()
         } else {
             default_bind.to_vec()
         }
     });
     let base_port = base_port(table);
-    let port = match given.and_then(|given| given.port.as_ref()).map(|port| *port.get_ref()) {
+    let port = match listener_table
+        .and_then(|listener_table| listener_table.port.as_ref())
+        .map(|port| *port.get_ref())
+    {
         Some(0) => {
             let advice = format!("choose one, the standard is {}", listener.standard_port());
             report.add(
@@ -218,24 +221,24 @@ fn shelves(report: &mut Report<'_>, key: &str, table: &NodeTable) -> Vec<ShelfDi
         report.add(Some(table.name.span()), key, what, advice);
     }
     let mut shelves: Vec<ShelfDir> = Vec::new();
-    for given in &table.shelves {
-        let key = format!("{key}: shelf {}", given.name.get_ref());
+    for shelf_table in &table.shelves {
+        let key = format!("{key}: shelf {}", shelf_table.name.get_ref());
         let weight = report.number(
             &format!("{key}: weight"),
-            given.weight.as_ref(),
+            shelf_table.weight.as_ref(),
             1..=SHELF_WEIGHT_MAX,
             SHELF_WEIGHT_DEFAULT,
         );
-        let [own, shared] =
-            [&given.labels, &table.labels].map(|labels| labels.clone().map(Spanned::into_inner).unwrap_or_default());
+        let [shelf_labels, node_labels] = [&shelf_table.labels, &table.labels]
+            .map(|labels| labels.clone().map(Spanned::into_inner).unwrap_or_default());
         let key = format!("{key}: name");
-        let Some(name) = report.name(&key, &given.name) else {
+        let Some(name) = report.name(&key, &shelf_table.name) else {
             continue;
         };
         if shelves.iter().any(|other| other.name == name) {
             let advice = "give each shelf of a node its own name";
             report.add(
-                Some(given.name.span()),
+                Some(shelf_table.name.span()),
                 &key,
                 format!("two shelves are called {name}"),
                 advice,
@@ -243,11 +246,11 @@ fn shelves(report: &mut Report<'_>, key: &str, table: &NodeTable) -> Vec<ShelfDi
         }
         shelves.push(ShelfDir {
             name,
-            path: report.path(given.path.get_ref()),
+            path: report.path(shelf_table.path.get_ref()),
             labels: Labels {
-                rack: own.rack.or(shared.rack),
-                enclosure: own.enclosure.or(shared.enclosure),
-                link: own.link.or(shared.link),
+                rack: shelf_labels.rack.or(node_labels.rack),
+                enclosure: shelf_labels.enclosure.or(node_labels.enclosure),
+                link: shelf_labels.link.or(node_labels.link),
             },
             weight,
         });

@@ -55,9 +55,9 @@ fn scope(report: &mut Report<'_>, text: &Spanned<String>) -> String {
 
 /// Validates a value that tokens must match exactly.
 fn exact_value(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> String {
-    let word = text.get_ref();
-    if word.is_empty() || word.trim() != word {
-        let what = format!("{word:?} is empty, or has a blank at an end");
+    let value = text.get_ref();
+    if value.is_empty() || value.trim() != value {
+        let what = format!("{value:?} is empty, or has a blank at an end");
         report.add(
             Some(text.span()),
             key,
@@ -65,5 +65,5 @@ fn exact_value(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> St
             "write it exactly as it appears in the tokens",
         );
     }
-    word.clone()
+    value.clone()
 }

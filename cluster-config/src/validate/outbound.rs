@@ -8,7 +8,9 @@ use toml::Spanned;
 use super::{Report, service_name};
 use crate::config::ServiceConfig;
 use crate::file::{NodeTable, OutboundTable, SenderTable, SmarthostOauthTable, SmarthostTable};
-use crate::limits::{PUBLIC_ADDRESSES_MAX, RECIPIENTS_HIGH, RECIPIENTS_PER_DAY_DEFAULT, RECIPIENTS_PER_HOUR_DEFAULT};
+use crate::limits::{
+    PUBLIC_ADDRESSES_MAX, RECIPIENT_LIMIT_MAX, RECIPIENTS_PER_DAY_DEFAULT, RECIPIENTS_PER_HOUR_DEFAULT,
+};
 use crate::listener::Listener;
 use crate::network::Networks;
 use crate::outbound::{
@@ -43,11 +45,11 @@ pub(super) fn check(
         let advice = "add an [[outbound.smarthost]] without domains, or give a node a sender";
         report.add(None, "outbound", "outbound mail has no route", advice);
     }
-    let mut rate_limit = |key: &str, given: &Option<Spanned<u32>>, default| {
+    let mut rate_limit = |key: &str, value: &Option<Spanned<u32>>, default| {
         report.number(
             &format!("outbound: {key}"),
-            given.as_ref(),
-            1..=RECIPIENTS_HIGH,
+            value.as_ref(),
+            1..=RECIPIENT_LIMIT_MAX,
             default,
         )
     };
@@ -58,7 +60,7 @@ pub(super) fn check(
     );
     let per_day = RECIPIENTS_PER_DAY_DEFAULT.max(per_hour);
     let per_day = rate_limit("recipients_per_day", &table.recipients_per_day, per_day);
-    let signatures = table.dkim.as_ref().map(|given| *given.get_ref()).unwrap_or_default();
+    let signatures = table.dkim.as_ref().map(|value| *value.get_ref()).unwrap_or_default();
     let skipped = items(&table.dkim_skip_name_servers);
     let skipped = skipped.filter_map(|text| service_name(report, "outbound: dkim_skip_name_servers", text));
     let dkim = DkimConfig {
@@ -86,12 +88,17 @@ pub(super) fn items(list: &Option<List>) -> impl Iterator<Item = &Spanned<String
 }
 
 pub(super) fn resolver(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> Option<SocketAddr> {
-    let written = text.get_ref();
-    let without_port = || Some(SocketAddr::new(written.parse().ok()?, Listener::Dns.standard_port()));
-    let resolver = written.parse().ok().or_else(without_port);
+    let address_text = text.get_ref();
+    let without_port = || {
+        Some(SocketAddr::new(
+            address_text.parse().ok()?,
+            Listener::Dns.standard_port(),
+        ))
+    };
+    let resolver = address_text.parse().ok().or_else(without_port);
     let resolver = resolver.filter(|resolver| resolver.port() != 0 && !resolver.ip().is_unspecified());
     if resolver.is_none() {
-        let what = format!("{written:?} is not the address of a resolver");
+        let what = format!("{address_text:?} is not the address of a resolver");
         let advice = "write it as 127.0.0.1, 127.0.0.1:5353 or [::1]:5353";
         report.add(Some(text.span()), key, what, advice);
     }
@@ -99,7 +106,7 @@ pub(super) fn resolver(report: &mut Report<'_>, key: &str, text: &Spanned<String
 }
 
 fn smarthost(report: &mut Report<'_>, table: &SmarthostTable, signatures: Signatures) -> Option<Smarthost> {
-    let key = |rest: &str| format!("outbound: smarthost {}: {rest}", table.host.get_ref());
+    let key = |suffix: &str| format!("outbound: smarthost {}: {suffix}", table.host.get_ref());
     let host = match table.host.get_ref().parse() {
         Ok(address) => Some(Host::Literal(address)),
         Err(_) => service_name(report, &key("host"), &table.host).map(Host::Domain),
@@ -130,18 +137,18 @@ fn smarthost(report: &mut Report<'_>, table: &SmarthostTable, signatures: Signat
         tls,
         root: table.root.as_ref().map(|root| report.path(root.get_ref())),
         login: login(report, key, table),
-        signatures: table.dkim.as_ref().map_or(signatures, |given| *given.get_ref()),
+        signatures: table.dkim.as_ref().map_or(signatures, |value| *value.get_ref()),
         host: host?,
     })
 }
 
 fn login(report: &mut Report<'_>, key: impl Fn(&str) -> String, table: &SmarthostTable) -> Option<SmarthostLogin> {
     let is_name = |user: &str| (1..=SASL_TEXT_BYTES_MAX).contains(&user.len()) && !user.contains(char::is_control);
-    let with = |user: &Spanned<String>, secret| {
+    let make_login = |user: &Spanned<String>, secret| {
         let user = user.get_ref().clone();
         Some(SmarthostLogin { user, secret })
     };
-    let add_it = "add it, or leave both out";
+    let missing_user_advice = "add it, or leave both out";
     let (span, what, advice) = match (&table.user, &table.password_file, &table.oauth) {
         (None, None, None) => return None,
         (_, Some(file), Some(_)) => (file.span(), "there are both password_file and oauth", "leave one out"),
@@ -156,13 +163,17 @@ fn login(report: &mut Report<'_>, key: impl Fn(&str) -> String, table: &Smarthos
             "write the name of your account there",
         ),
         (Some(user), Some(file), None) => {
-            return with(user, SmarthostSecret::PasswordFile(report.path(file.get_ref())));
+            return make_login(user, SmarthostSecret::PasswordFile(report.path(file.get_ref())));
         }
         (Some(user), None, Some(table)) => {
-            return with(user, SmarthostSecret::Oauth(oauth(report, &key("oauth"), table)));
+            return make_login(user, SmarthostSecret::Oauth(oauth(report, &key("oauth"), table)));
         }
-        (None, Some(file), None) => (file.span(), "there is a password_file but no user", add_it),
-        (None, None, Some(oauth)) => (oauth.token_url.span(), "there is oauth but no user", add_it),
+        (None, Some(file), None) => (file.span(), "there is a password_file but no user", missing_user_advice),
+        (None, None, Some(oauth)) => (
+            oauth.token_url.span(),
+            "there is oauth but no user",
+            missing_user_advice,
+        ),
     };
     report.add(Some(span), &key("user"), what, advice);
     None
@@ -211,13 +222,13 @@ pub(super) fn sender(
 ) -> Option<SenderConfig> {
     let (helo_key, key) = (format!("{key}: sender: helo"), format!("{key}: sender: addresses"));
     let advice = "write fixed addresses of this machine, as [\"192.0.2.7\", \"2001:db8::7\"]";
-    let written = table.addresses.get_ref();
-    if !(1..=PUBLIC_ADDRESSES_MAX).contains(&written.len()) {
-        let what = format!("there are {}, and not 1 to {PUBLIC_ADDRESSES_MAX}", written.len());
+    let entries = table.addresses.get_ref();
+    if !(1..=PUBLIC_ADDRESSES_MAX).contains(&entries.len()) {
+        let what = format!("there are {}, and not 1 to {PUBLIC_ADDRESSES_MAX}", entries.len());
         report.add(Some(table.addresses.span()), &key, what, advice);
     }
     let mut addresses = Vec::new();
-    for text in written {
+    for text in entries {
         let Some(address) = report.value::<IpAddr>(&key, text, advice) else {
             continue;
         };

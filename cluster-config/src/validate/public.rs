@@ -57,7 +57,7 @@ pub(super) fn addresses(
 
 /// Checks a node against the service settings. Removes the node's DNS listener if the service has no zone.
 pub(super) fn check(report: &mut Report<'_>, service: &ServiceConfig, table: &NodeTable, node: &mut NodeConfig) {
-    let key = |rest: &str| format!("node {}: {rest}", table.name.get_ref());
+    let key = |suffix: &str| format!("node {}: {suffix}", table.name.get_ref());
     match &service.zone {
         Some(zone) if is_within_zone(&node.host, zone) => {
             let what =
@@ -67,10 +67,15 @@ pub(super) fn check(report: &mut Report<'_>, service: &ServiceConfig, table: &No
         }
         Some(_) => {}
         None => {
-            let written = table.listeners.get(Listener::Dns.name());
-            if let (Some(_), Some(written)) = (node.listeners.remove(&Listener::Dns), written) {
+            let dns_table = table.listeners.get(Listener::Dns.name());
+            if let (Some(_), Some(dns_table)) = (node.listeners.remove(&Listener::Dns), dns_table) {
                 let advice = "add zone to [service], or leave this out";
-                report.add(Some(written.span()), &key("listeners: dns"), "there is no zone", advice);
+                report.add(
+                    Some(dns_table.span()),
+                    &key("listeners: dns"),
+                    "there is no zone",
+                    advice,
+                );
             }
         }
     }
@@ -86,15 +91,21 @@ pub(super) fn check(report: &mut Report<'_>, service: &ServiceConfig, table: &No
         }
         let covers = |bound: &IpAddr| bound.is_unspecified() && bound.is_ipv4() == floating.is_ipv4();
         let mut listeners = node.listeners.iter();
-        let not_listening =
-            listeners.find(|(listener, at)| MailRole::of(**listener).is_some() && !at.bind.iter().any(covers));
+        let not_listening = listeners.find(|(listener, binding)| {
+            MailRole::for_listener(**listener).is_some() && !binding.bind.iter().any(covers)
+        });
         if let Some((listener, _)) = not_listening {
             let what = format!(
                 "{} would not listen at the floating address {floating}",
                 listener.name()
             );
-            let all = if floating.is_ipv4() { "0.0.0.0" } else { "::" };
-            report.add(Some(table.name.span()), &key("bind"), what, format!("add \"{all}\""));
+            let wildcard = if floating.is_ipv4() { "0.0.0.0" } else { "::" };
+            report.add(
+                Some(table.name.span()),
+                &key("bind"),
+                what,
+                format!("add \"{wildcard}\""),
+            );
         }
     }
 }

@@ -11,7 +11,7 @@ use toml::de::{DeTable, DeValue, Deserializer, Error};
 
 use super::Report;
 use crate::file::ClusterFile;
-use crate::limits::WRONG_KEYS_MAX;
+use crate::limits::INVALID_KEYS_MAX;
 use crate::settings::line_of;
 use crate::text::describe_lookalike;
 
@@ -23,24 +23,24 @@ pub(super) fn read(report: &mut Report<'_>) -> Option<ClusterFile> {
     let mut root = parsed.inspect_err(|error| report_syntax_error(report, error)).ok()?;
     // Spans of the tables from which an entry was removed. A key missing from such a table was misspelled or invalid, and has
     // already been reported.
-    let mut reduced = Vec::new();
-    for _ in 0..WRONG_KEYS_MAX {
+    let mut reduced_tables = Vec::new();
+    for _ in 0..INVALID_KEYS_MAX {
         let error = match ClusterFile::deserialize(Deserializer::from(root.clone())) {
-            Ok(tables) => return reduced.is_empty().then_some(tables),
+            Ok(tables) => return reduced_tables.is_empty().then_some(tables),
             Err(error) => error,
         };
-        let whole = root.span();
-        let invalid = error.span().unwrap_or(whole.clone());
-        if !(reduced.contains(&invalid) && error.message().starts_with("missing field")) {
+        let root_span = root.span();
+        let invalid = error.span().unwrap_or(root_span.clone());
+        if !(reduced_tables.contains(&invalid) && error.message().starts_with("missing field")) {
             report_parse_error(report, &error);
         }
-        reduced.push(remove_from_table(root.get_mut(), whole, &invalid)?);
+        reduced_tables.push(remove_from_table(root.get_mut(), root_span, &invalid)?);
     }
     None
 }
 
 /// Removes the innermost key or value at the span `invalid`. Returns the span of the table or array that contained it.
-fn remove_from_table(table: &mut DeTable<'_>, own: Span, invalid: &Span) -> Option<Span> {
+fn remove_from_table(table: &mut DeTable<'_>, table_span: Span, invalid: &Span) -> Option<Span> {
     let inner = table
         .iter_mut()
         .find_map(|(_, value)| remove_from_value(value, invalid));
@@ -48,20 +48,20 @@ fn remove_from_table(table: &mut DeTable<'_>, own: Span, invalid: &Span) -> Opti
         let mut entries = table.iter();
         let (key, _) = entries.find(|(key, value)| key.span() == *invalid || value.span() == *invalid)?;
         let key = key.clone();
-        table.remove(&key).map(|_| own)
+        table.remove(&key).map(|_| table_span)
     })
 }
 
 fn remove_from_value(value: &mut Spanned<DeValue<'_>>, invalid: &Span) -> Option<Span> {
-    let own = value.span();
+    let value_span = value.span();
     match value.get_mut() {
-        DeValue::Table(table) => remove_from_table(table, own, invalid),
+        DeValue::Table(table) => remove_from_table(table, value_span, invalid),
         DeValue::Array(items) => {
             let inner = items.iter_mut().find_map(|item| remove_from_value(item, invalid));
             inner.or_else(|| {
-                let before = items.len();
+                let original_len = items.len();
                 *items = items.iter().filter(|item| item.span() != *invalid).cloned().collect();
-                (items.len() < before).then_some(own)
+                (items.len() < original_len).then_some(value_span)
             })
         }
         _ => None,
@@ -70,11 +70,11 @@ fn remove_from_value(value: &mut Spanned<DeValue<'_>>, invalid: &Span) -> Option
 
 /// Reports a TOML syntax error. If a word processor or a web page has replaced characters, names that as the cause.
 fn report_syntax_error(report: &mut Report<'_>, error: &Error) {
-    let at = error.span().map(|span| line_of(report.text, span.start));
+    let error_line = error.span().map(|span| line_of(report.text, span.start));
     let lines = report.text.lines().zip(1..);
     let lookalikes = lines.filter_map(|(line, number)| Some((number, describe_lookalike(line.split('#').next()?)?)));
-    let (here, others): (Vec<_>, Vec<_>) = lookalikes.partition(|(number, _)| Some(*number) == at);
-    let Some((_, name)) = here.first() else {
+    let (on_error_line, others): (Vec<_>, Vec<_>) = lookalikes.partition(|(number, _)| Some(*number) == error_line);
+    let Some((_, name)) = on_error_line.first() else {
         return report_parse_error(report, error);
     };
     let mut advice = "type it again with plain spaces, hyphens and quotation marks (\")".to_owned();
@@ -125,5 +125,5 @@ fn simplify_message(message: &str) -> String {
     let simplified = simplified.replace("expected struct ", "expected the table ");
     ["Table", "File"]
         .iter()
-        .fold(simplified, |text, ours| text.replace(ours, ""))
+        .fold(simplified, |text, type_suffix| text.replace(type_suffix, ""))
 }

@@ -25,14 +25,14 @@ fn node(number: u8) -> NodePlan {
     }
 }
 
-fn three() -> (Vec<NodePlan>, Vec<BootstrapGroup>, ReplicaId) {
+fn three_node_layout() -> (Vec<NodePlan>, Vec<BootstrapGroup>, ReplicaId) {
     let nodes = vec![node(1), node(2), node(3)];
     let mut next = ReplicaId(1);
     let groups = BootstrapGroup::place(&nodes, 2, 3, &mut next);
     (nodes, groups, next)
 }
 
-fn new(nodes: &[NodePlan], groups: &[BootstrapGroup], next: ReplicaId) -> Result<BootstrapPlan, PlanError> {
+fn new_plan(nodes: &[NodePlan], groups: &[BootstrapGroup], next: ReplicaId) -> Result<BootstrapPlan, PlanError> {
     let name = "example".parse().unwrap();
     let cluster = (ClusterId([9; 16]), &name);
     BootstrapPlan::new(cluster, "sealed".to_owned(), nodes.to_vec(), groups.to_vec(), next)
@@ -40,15 +40,18 @@ fn new(nodes: &[NodePlan], groups: &[BootstrapGroup], next: ReplicaId) -> Result
 
 #[test]
 fn plan_round_trips_through_its_file() {
-    let (nodes, groups, next) = three();
-    let plan = new(&nodes, &groups, next).unwrap();
+    let (nodes, groups, next) = three_node_layout();
+    let plan = new_plan(&nodes, &groups, next).unwrap();
     let text = plan.to_toml().unwrap();
     assert_eq!(BootstrapPlan::from_toml(&text).unwrap(), plan);
 
-    let later = text.replacen("version = 1", "version = 2\nnovelty = 1", 1);
-    assert_eq!(BootstrapPlan::from_toml(&later), Err(PlanError::Version(2)));
-    let odd = text.replacen("version = 1", "version = 1\nnovelty = 1", 1);
-    assert!(matches!(BootstrapPlan::from_toml(&odd), Err(PlanError::Syntax(_))));
+    let newer_version = text.replacen("version = 1", "version = 2\nnovelty = 1", 1);
+    assert_eq!(BootstrapPlan::from_toml(&newer_version), Err(PlanError::Version(2)));
+    let unknown_key = text.replacen("version = 1", "version = 1\nnovelty = 1", 1);
+    assert!(matches!(
+        BootstrapPlan::from_toml(&unknown_key),
+        Err(PlanError::Syntax(_))
+    ));
     assert!(matches!(
         BootstrapPlan::from_toml(&text[..text.len() / 2]),
         Err(PlanError::Syntax(_))
@@ -59,8 +62,8 @@ fn plan_round_trips_through_its_file() {
 
 #[test]
 fn inconsistent_plan_is_rejected() {
-    let (nodes, groups, next) = three();
-    let inconsistent = |nodes: &[NodePlan], groups: &[BootstrapGroup], next| match new(nodes, groups, next) {
+    let (nodes, groups, next) = three_node_layout();
+    let inconsistent = |nodes: &[NodePlan], groups: &[BootstrapGroup], next| match new_plan(nodes, groups, next) {
         Err(PlanError::Inconsistent(detail)) => detail,
         other => panic!("{other:?}"),
     };
@@ -68,8 +71,8 @@ fn inconsistent_plan_is_rejected() {
     assert!(inconsistent(&nodes[..2], &groups, next).contains("not on a shelf"));
     assert!(inconsistent(&[node(1), node(1)], &groups, next).contains("node n1 is listed twice"));
     assert!(inconsistent(&nodes, &groups[1..], next).contains("no system group"));
-    let twice = [&groups[..], &groups[..1]].concat();
-    assert!(inconsistent(&nodes, &twice, next).contains("group 0 is listed twice"));
+    let duplicated_groups = [&groups[..], &groups[..1]].concat();
+    assert!(inconsistent(&nodes, &duplicated_groups, next).contains("group 0 is listed twice"));
     let mut crowded = groups.clone();
     crowded[1].replicas[1].shelf = crowded[1].replicas[0].shelf;
     crowded[1].replicas[1].node = crowded[1].replicas[0].node;
@@ -81,8 +84,8 @@ fn inconsistent_plan_is_rejected() {
 
 #[test]
 fn differences_from_the_cluster_file_are_listed() {
-    let (nodes, groups, next) = three();
-    let plan = new(&nodes, &groups, next).unwrap();
+    let (nodes, groups, next) = three_node_layout();
+    let plan = new_plan(&nodes, &groups, next).unwrap();
     let table = |name: &str, id: &str, shelf: &str| {
         format!(
             "[[node]]\nname = \"{name}\"\nhost = \"{name}\"\nstate_dir = \"{name}\"\n{id}\n\
@@ -107,7 +110,7 @@ fn differences_from_the_cluster_file_are_listed() {
         table("n2", "", "shelf2"),
         table("n4", "", "shelf1"),
     ];
-    let mut inventory = Inventory::of(&plan);
+    let mut inventory = Inventory::from_plan(&plan);
     assert_eq!(
         inventory.differences(&config(&same)).len(),
         3,
@@ -122,9 +125,9 @@ fn differences_from_the_cluster_file_are_listed() {
         [
             &format!("node n1 has the id {} in the cluster", NodeId([1; 16])),
             "shelf n2/shelf2 is only in the file: take it out, or run holdfast shelf add n2/shelf2",
-            "shelf n2/shelf1 is only in the cluster: write it into the file",
+            "shelf n2/shelf1 is missing from the cluster file: add it there",
             "node n4 is only in the file: holdfast node add n4 adds it",
-            "node n3 is only in the cluster: write it into the file",
+            "node n3 is missing from the cluster file: add it there",
         ]
     );
 
@@ -135,7 +138,7 @@ fn differences_from_the_cluster_file_are_listed() {
         "base_port = 1000\nlabels = { rack = 'r9', link = 'shared' }",
         "shelf1",
     ) + own;
-    inventory.nodes[0].reach = Some(NodeEndpoint::of(&config(&same).nodes[0]));
+    inventory.nodes[0].reach = Some(NodeEndpoint::from_config(&config(&same).nodes[0]));
     let lines = inventory.differences(&config(&changed));
     assert!(
         lines[0].ends_with("n1 (quic 900, admin 90) in the cluster, and at n1 (quic 1900, admin 1090) in the file")
@@ -148,29 +151,29 @@ fn differences_from_the_cluster_file_are_listed() {
 
 #[test]
 fn inventory_merge_prefers_the_newer_and_keeps_removals() {
-    let (nodes, groups, next) = three();
-    let founded = Inventory::of(&new(&nodes, &groups, next).unwrap());
+    let (nodes, groups, next) = three_node_layout();
+    let initial = Inventory::from_plan(&new_plan(&nodes, &groups, next).unwrap());
     let mut later = Inventory {
         revision: (0, 2),
         is_as_founded: false,
-        ..founded.clone()
+        ..initial.clone()
     };
-    let gone = later.nodes.remove(2);
+    let removed_node = later.nodes.remove(2);
     later.removed.push(RemovedNodeEntry {
-        id: gone.id,
-        name: gone.name,
+        id: removed_node.id,
+        name: removed_node.name,
         is_refused: true,
     });
     later.nodes[0].shelves[0].weight = 7;
-    assert_eq!(later.merged(&founded), later);
+    assert_eq!(later.merged(&initial), later);
 
     // The directory was recovered from a replica that lacked both changes.
     let recovered = later.merged(&Inventory {
         revision: (5, 0),
-        ..founded.clone()
+        ..initial.clone()
     });
-    assert_eq!(recovered.nodes, founded.nodes[..2]);
-    assert!(recovered.has_removed(gone.id) && !recovered.is_as_founded);
+    assert_eq!(recovered.nodes, initial.nodes[..2]);
+    assert!(recovered.has_removed(removed_node.id) && !recovered.is_as_founded);
 
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join(INVENTORY_FILE);
@@ -182,37 +185,44 @@ fn inventory_merge_prefers_the_newer_and_keeps_removals() {
 
 #[test]
 fn inventory_merge_keeps_the_later_key_of_each_node() {
-    let (nodes, groups, next) = three();
-    let founded = Inventory::of(&new(&nodes, &groups, next).unwrap());
-    assert!(!founded.needs_file() && !founded.to_toml().unwrap().contains("keys"));
-    let with = |revision, admission, renewals| Inventory {
+    let (nodes, groups, next) = three_node_layout();
+    let initial = Inventory::from_plan(&new_plan(&nodes, &groups, next).unwrap());
+    assert!(!initial.needs_file() && !initial.to_toml().unwrap().contains("keys"));
+    let inventory_with = |revision, admission, renewals| Inventory {
         revision,
         keys: vec![KeyEntry {
-            node: founded.nodes[0].id,
+            node: initial.nodes[0].id,
             admission,
             renewals,
             fingerprint: [7; 32],
         }],
-        ..founded.clone()
+        ..initial.clone()
     };
-    let known = with((0, 9), 20, 1);
-    assert!(known.needs_file());
+    let current = inventory_with((0, 9), 20, 1);
+    assert!(current.needs_file());
     // The directory was recovered from replicas that lacked a renewal, an admission, and every key.
-    let without = Inventory {
+    let without_keys = Inventory {
         revision: (5, 0),
-        ..founded.clone()
+        ..initial.clone()
     };
-    for recovered in [with((5, 0), 20, 0), with((5, 0), 10, 4), without] {
-        assert_eq!(known.merged(&recovered).keys, known.keys);
+    for recovered in [
+        inventory_with((5, 0), 20, 0),
+        inventory_with((5, 0), 10, 4),
+        without_keys,
+    ] {
+        assert_eq!(current.merged(&recovered).keys, current.keys);
     }
-    assert_eq!(known.merged(&with((0, 10), 30, 0)), with((0, 10), 30, 0));
+    assert_eq!(
+        current.merged(&inventory_with((0, 10), 30, 0)),
+        inventory_with((0, 10), 30, 0)
+    );
     let refused = Inventory {
         removed: vec![RemovedNodeEntry {
-            id: founded.nodes[0].id,
-            name: founded.nodes[0].name.clone(),
+            id: initial.nodes[0].id,
+            name: initial.nodes[0].name.clone(),
             is_refused: true,
         }],
-        ..with((0, 10), 20, 1)
+        ..inventory_with((0, 10), 20, 1)
     };
-    assert_eq!(known.merged(&refused).keys, []);
+    assert_eq!(current.merged(&refused).keys, []);
 }

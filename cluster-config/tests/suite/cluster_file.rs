@@ -2,7 +2,9 @@
 
 use std::path::Path;
 
-use cluster_config::limits::{DELIVERY_LOG_DAYS_DEFAULT, GROUPS_DEFAULT, MESSAGE_BYTES_DEFAULT, MESSAGE_BYTES_LOW};
+use cluster_config::limits::{
+    DELIVERY_LOG_DAYS_DEFAULT, GROUPS_DEFAULT, MESSAGE_BYTES_DEFAULT, MESSAGE_SIZE_LIMIT_MIN_BYTES,
+};
 use cluster_config::{ClusterConfig, ConfigError, Listener, LmtpSocket, MailRole, Problem};
 use mail_model::limits::MESSAGE_BYTES_MAX;
 
@@ -79,9 +81,11 @@ fn valid_file_is_parsed_with_expected_values() {
 
     let n1 = config.node("n1").unwrap();
     assert_eq!(n1.shelves[0].labels.enclosure.as_deref(), Some("sun"));
-    let off = Listener::ALL.into_iter().filter(|one| !n1.listeners.contains_key(one));
+    let disabled = Listener::ALL
+        .into_iter()
+        .filter(|listener| !n1.listeners.contains_key(listener));
     assert!(
-        off.eq([Listener::Http, Listener::Https, Listener::Dns]),
+        disabled.eq([Listener::Http, Listener::Https, Listener::Dns]),
         "an old file opens no new port"
     );
     let lmtp = &n1.listeners[&Listener::Lmtp];
@@ -112,9 +116,9 @@ fn valid_file_is_parsed_with_expected_values() {
 
 #[test]
 fn role_name_falls_back_to_the_first_service_name() {
-    let with = |lines: &str| TWO_NODES.replacen("[service]", &format!("[service]\n{lines}"), 1);
+    let file_with = |lines: &str| TWO_NODES.replacen("[service]", &format!("[service]\n{lines}"), 1);
     let roles = "smtp_names = [\"SMTP.example.org.\", \"old.example.org\"]\npop_names = [\"old.example.org\"]";
-    let service = parse(&with(roles)).unwrap().service;
+    let service = parse(&file_with(roles)).unwrap().service;
     let announced = MailRole::ALL.map(|role| service.name_for(role).as_str());
     assert_eq!(announced, ["smtp.example.org", "mail.example.org", "old.example.org"]);
     let all = Vec::from_iter(service.all_names().iter().map(ToString::to_string));
@@ -123,13 +127,19 @@ fn role_name_falls_back_to_the_first_service_name() {
         ["mail", "imap", "smtp", "old"].map(|name| format!("{name}.example.org"))
     );
 
-    let wrong = problems(&with("imap_names = [\"Imap.example.org\"]\npop_names = [\"p op\"]"));
-    let wrong = Vec::from_iter(wrong.iter().map(|problem| format!("{}: {}", problem.key, problem.what)));
+    let errors = problems(&file_with(
+        "imap_names = [\"Imap.example.org\"]\npop_names = [\"p op\"]",
+    ));
+    let errors = Vec::from_iter(
+        errors
+            .iter()
+            .map(|problem| format!("{}: {}", problem.key, problem.description)),
+    );
     let expected = [
         "service: imap_names: imap.example.org is listed twice",
         "service: pop_names: \"p op\" is not a host name",
     ];
-    assert_eq!(wrong, expected);
+    assert_eq!(errors, expected);
 }
 
 #[test]
@@ -189,10 +199,10 @@ fn invalid_zones_and_public_addresses_are_rejected() {
         ),
     ];
     for (table, line, expected) in cases {
-        let found = problems(&TWO_NODES.replacen(table, &format!("{table}\n{line}"), 1));
+        let errors = problems(&TWO_NODES.replacen(table, &format!("{table}\n{line}"), 1));
         assert!(
-            found.iter().any(|problem| problem.what.contains(expected)),
-            "{line}: {found:?}"
+            errors.iter().any(|problem| problem.description.contains(expected)),
+            "{line}: {errors:?}"
         );
     }
 }
@@ -204,7 +214,7 @@ fn message_size_limit_is_capped_at_the_storage_maximum() {
     assert_eq!(config.limits.message_bytes_max, MESSAGE_BYTES_MAX);
     assert!(allow(MESSAGE_BYTES_MAX + 1).is_err());
     let page = include_str!("../../../docs/admin/cluster-file.md");
-    let (low, high) = (MESSAGE_BYTES_LOW >> 20, MESSAGE_BYTES_MAX >> 20);
+    let (low, high) = (MESSAGE_SIZE_LIMIT_MIN_BYTES >> 20, MESSAGE_BYTES_MAX >> 20);
     assert!(page.contains(&format!("largest message, in bytes, {low} MiB to {high} MiB")));
 }
 
@@ -498,19 +508,19 @@ fn each_error_is_reported_at_its_line() {
             "/etc/holdfast/state belongs to n2",
         ),
     ];
-    for (there, instead, line, message) in cases {
-        assert!(TWO_NODES.contains(there), "{there:?} is not in the file");
-        let text = TWO_NODES.replacen(there, instead, 1);
-        let found = problems(&text);
-        let shown = found
+    for (original, replacement, line, message) in cases {
+        assert!(TWO_NODES.contains(original), "{original:?} is not in the file");
+        let text = TWO_NODES.replacen(original, replacement, 1);
+        let errors = problems(&text);
+        let shown = errors
             .iter()
             .map(|problem| format!("{:?} {problem}", problem.line))
             .collect::<Vec<_>>();
         assert!(
-            found
+            errors
                 .iter()
                 .any(|problem| problem.line == Some(*line) && problem.to_string().contains(message)),
-            "{instead:?} should give line {line}, {message:?}, but gives {shown:#?}"
+            "{replacement:?} should give line {line}, {message:?}, but gives {shown:#?}"
         );
     }
 }
@@ -534,18 +544,21 @@ fn nodes_on_one_host_must_not_share_ports_paths_or_ids() {
         "host = \"192.0.2.2\"\nstate_dir = \"state\"",
         &format!("{id}\nstate_dir = \"/var/lib/holdfast\""),
     );
-    let found: Vec<String> = problems(&same).iter().map(ToString::to_string).collect();
-    assert_eq!(found.len(), 2, "{found:#?}");
+    let errors: Vec<String> = problems(&same).iter().map(ToString::to_string).collect();
+    assert_eq!(errors.len(), 2, "{errors:#?}");
     assert!(
-        found[0].starts_with("node n2: id: node n1 has the same id"),
-        "{found:#?}"
+        errors[0].starts_with("node n2: id: node n1 has the same id"),
+        "{errors:#?}"
     );
     let one_cause = "node n2: host: node n1 is on 192.0.2.2 too, and uses the same 9 ports, /var/lib/holdfast; ";
-    assert!(found[1].starts_with(one_cause), "{found:#?}");
+    assert!(errors[1].starts_with(one_cause), "{errors:#?}");
     let apart = same.replacen("host = \"192.0.2.2\"\n", "host = \"192.0.2.2\"\nbase_port = 2500\n", 1);
-    let found: Vec<String> = problems(&apart).into_iter().map(|problem| problem.what).collect();
+    let errors: Vec<String> = problems(&apart)
+        .into_iter()
+        .map(|problem| problem.description)
+        .collect();
     assert_eq!(
-        found[1..],
+        errors[1..],
         [
             "/var/lib/holdfast is also used by node n1: state_dir",
             "port 2525 is also used by smtp on node n1"
@@ -561,9 +574,9 @@ fn all_invalid_keys_are_reported_once_in_one_run() {
         .replace("rack", "rak")
         .replace("path = \"/srv/sun1\"", "")
         .replace("port =", "prot =");
-    let found = problems(&format!("{text}[limit]\na = 1\n"));
-    let lines: Vec<usize> = found.iter().filter_map(|problem| problem.line).collect();
-    assert_eq!(lines, [2, 9, 15, 17, 23, 30, 36], "{found:#?}");
+    let errors = problems(&format!("{text}[limit]\na = 1\n"));
+    let lines: Vec<usize> = errors.iter().filter_map(|problem| problem.line).collect();
+    assert_eq!(lines, [2, 9, 15, 17, 23, 30, 36], "{errors:#?}");
 }
 
 #[test]
@@ -572,9 +585,12 @@ fn syntax_errors_identify_typographic_characters() {
         ("\"n1\"", "\u{201c}n1\u{201d}", 8, "a curly quotation mark (U+201C)"),
         ("host = ", "host\u{a0}= ", 9, "a no-break space (U+00A0)"),
     ] {
-        let found = problems(&TWO_NODES.replace(plain, pasted));
-        let found: Vec<_> = found.into_iter().map(|problem| (problem.line, problem.what)).collect();
-        assert_eq!(found, [(Some(line), format!("this line has {name}"))]);
+        let errors = problems(&TWO_NODES.replace(plain, pasted));
+        let errors: Vec<_> = errors
+            .into_iter()
+            .map(|problem| (problem.line, problem.description))
+            .collect();
+        assert_eq!(errors, [(Some(line), format!("this line has {name}"))]);
     }
     parse(&format!("# \u{201c}ours\u{201d}\n{TWO_NODES}")).unwrap();
 }
@@ -612,17 +628,17 @@ fn cluster_without_nodes_or_shelves_is_rejected() {
             .to_string()
             .contains("node: the cluster has 0 nodes; write one [[node]] table")
     );
-    let (bare, _) = TWO_NODES.split_once("[[node.shelf]]").unwrap();
+    let (without_shelves, _) = TWO_NODES.split_once("[[node.shelf]]").unwrap();
     assert!(
-        problems(bare)[0]
+        problems(without_shelves)[0]
             .to_string()
             .contains("the node has 0 shelves; write one [[node.shelf]] table")
     );
-    let (one, _) = TWO_NODES.split_once("[[node.shelf]]\nname = \"sun1\"").unwrap();
-    assert_eq!(parse(one).unwrap().replication, 1);
-    let three = one.replace("name = \"example\"", "name = \"example\"\nreplication = 3");
+    let (one_shelf, _) = TWO_NODES.split_once("[[node.shelf]]\nname = \"sun1\"").unwrap();
+    assert_eq!(parse(one_shelf).unwrap().replication, 1);
+    let three_replicas = one_shelf.replace("name = \"example\"", "name = \"example\"\nreplication = 3");
     assert!(
-        problems(&three)[0]
+        problems(&three_replicas)[0]
             .to_string()
             .contains("3 replicas need 3 shelves, there are 1")
     );

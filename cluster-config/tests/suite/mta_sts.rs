@@ -18,7 +18,7 @@ fn service(service: &str, table: &str) -> ServiceConfig {
     parse(&text).unwrap().service
 }
 
-fn listed(names: Vec<Domain>) -> String {
+fn join_names(names: Vec<Domain>) -> String {
     Vec::from_iter(names.iter().map(Domain::as_str)).join(" ")
 }
 
@@ -39,10 +39,10 @@ fn default_policy_is_testing_mode_with_only_certified_hosts() {
          max_age: 604800\r\n"
     );
     assert_eq!(
-        listed(service.certificate_names()),
+        join_names(service.certificate_names()),
         "mail.example.org imap.example.org mx.mail.example.org"
     );
-    assert_eq!(listed(service.policy_hosts()), "mta-sts.example.org");
+    assert_eq!(join_names(service.policy_hosts()), "mta-sts.example.org");
 }
 
 #[test]
@@ -91,7 +91,7 @@ fn invalid_policy_is_rejected() {
     ] {
         let problems = problems(&file(service, table));
         assert!(
-            matches!(&problems[..], [problem] if problem.what.contains(expected)),
+            matches!(&problems[..], [problem] if problem.description.contains(expected)),
             "{table}: {problems:?}"
         );
     }

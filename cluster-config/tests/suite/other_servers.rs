@@ -10,66 +10,72 @@ use crate::cluster_file::{TWO_NODES, parse, problems};
 #[test]
 fn acme_requires_a_directory_and_a_way_to_validate_names() {
     assert_eq!(parse(TWO_NODES).unwrap().acme, None);
-    let with = |table: &str| TWO_NODES.replacen("[[node]]", &format!("{table}\n[[node]]"), 1);
-    let right =
-        with("web = true\n[acme]\ndirectory = 'https://ca.test/'\nroot = 'ca.pem'\ncontact = 'ann@Example.org'");
-    let config = parse(&right).unwrap();
+    let file_with = |table: &str| TWO_NODES.replacen("[[node]]", &format!("{table}\n[[node]]"), 1);
+    let valid_file =
+        file_with("web = true\n[acme]\ndirectory = 'https://ca.test/'\nroot = 'ca.pem'\ncontact = 'ann@Example.org'");
+    let config = parse(&valid_file).unwrap();
     let missing = config.check_certificate(std::time::SystemTime::now()).unwrap_err();
     assert!(missing.to_string().contains("/etc/holdfast/ca.pem"), "{missing}");
     assert_eq!(config.acme.unwrap().contact.as_deref(), Some("ann@example.org"));
-    let wrong = problems(&with(
+    let errors = problems(&file_with(
         "[acme]\ndirectory = 'http://ca.test/'\ncontact = 'a?b@example.org'",
     ));
-    let keys = Vec::from_iter(wrong.iter().map(|problem| problem.key.as_str()));
+    let keys = Vec::from_iter(errors.iter().map(|problem| problem.key.as_str()));
     assert_eq!(keys, ["acme: directory", "acme", "acme: contact"]);
 }
 
 #[test]
 fn account_binding_requires_key_id_and_key_file() {
-    let with = |lines: &str| {
+    let file_with = |lines: &str| {
         let table = format!("web = true\n[acme]\ndirectory = 'https://ca.test/'\n{lines}\n[[node]]");
         TWO_NODES.replacen("[[node]]", &table, 1)
     };
-    assert_eq!(problems(&with("eab_key_id = 'k'"))[0].key, "acme: eab_key_id");
-    assert_eq!(problems(&with("eab_key_file = 'k'"))[0].key, "acme: eab_key_file");
+    assert_eq!(problems(&file_with("eab_key_id = 'k'"))[0].key, "acme: eab_key_id");
+    assert_eq!(problems(&file_with("eab_key_file = 'k'"))[0].key, "acme: eab_key_file");
     let file = tempfile::NamedTempFile::new().unwrap();
-    let config = parse(&with(&format!("eab_key_id = 'k'\neab_key_file = {:?}", file.path()))).unwrap();
+    let config = parse(&file_with(&format!(
+        "eab_key_id = 'k'\neab_key_file = {:?}",
+        file.path()
+    )))
+    .unwrap();
     let binding = config.acme.as_ref().unwrap().binding.as_ref().unwrap();
     for text in ["-_8\n", "+/8=\r\n"] {
         std::fs::write(&file, text).unwrap();
         assert_eq!(binding.key().unwrap(), [0xFB, 0xFF]);
     }
     std::fs::write(&file, "a secret!").unwrap();
-    let wrong = config
+    let error = config
         .check_certificate(std::time::SystemTime::now())
         .unwrap_err()
         .to_string();
     assert!(
-        wrong.contains("acme: eab_key_file") && !wrong.contains("secret!"),
-        "{wrong}"
+        error.contains("acme: eab_key_file") && !error.contains("secret!"),
+        "{error}"
     );
 }
 
 #[test]
 fn oauth_requires_an_audience_and_one_secure_key_source() {
-    let with = |lines: &str| format!("{TWO_NODES}[oauth]\n{lines}");
-    let right = parse(&with("issuer = 'https://id.test/a/'\naudience = 'mail'")).unwrap();
-    let oauth = right.oauth.unwrap();
+    let file_with = |lines: &str| format!("{TWO_NODES}[oauth]\n{lines}");
+    let valid_config = parse(&file_with("issuer = 'https://id.test/a/'\naudience = 'mail'")).unwrap();
+    let oauth = valid_config.oauth.unwrap();
     assert_eq!(
         oauth.discovery_url(),
         "https://id.test/a/.well-known/openid-configuration"
     );
     assert_eq!(oauth.account_claim, "email");
     assert!(oauth.warning().unwrap().contains("require_verified_email"));
-    for decided in [
+    for explicit_setting in [
         "require_verified_email = true",
         "require_verified_email = false",
         "account_claim = 'upn'",
     ] {
-        let config = parse(&with(&format!("issuer = 'https://id.test'\naudience = 'a'\n{decided}")));
-        assert_eq!(config.unwrap().oauth.unwrap().warning(), None, "{decided}");
+        let config = parse(&file_with(&format!(
+            "issuer = 'https://id.test'\naudience = 'a'\n{explicit_setting}"
+        )));
+        assert_eq!(config.unwrap().oauth.unwrap().warning(), None, "{explicit_setting}");
     }
-    let missing = parse(&with("issuer = 'id'\naudience = 'mail'\nkeys_file = 'no.json'")).unwrap();
+    let missing = parse(&file_with("issuer = 'id'\naudience = 'mail'\nkeys_file = 'no.json'")).unwrap();
     let missing = missing.check_referenced_files().unwrap_err().to_string();
     assert!(missing.contains("/etc/holdfast/no.json"), "{missing}");
     for (lines, key) in [
@@ -92,13 +98,13 @@ fn oauth_requires_an_audience_and_one_secure_key_source() {
             "oauth: keys_url",
         ),
     ] {
-        let keys = Vec::from_iter(problems(&with(lines)).into_iter().map(|problem| problem.key));
+        let keys = Vec::from_iter(problems(&file_with(lines)).into_iter().map(|problem| problem.key));
         assert_eq!(keys, [key], "{lines}");
     }
 }
 
 /// [`TWO_NODES`] with `tables` at its end, and `line` in the table of n1.
-fn sending(line: &str, tables: &str) -> String {
+fn outbound_file(line: &str, tables: &str) -> String {
     TWO_NODES.replacen("name = \"n1\"\n", &format!("name = \"n1\"\n{line}\n"), 1) + tables
 }
 
@@ -115,13 +121,13 @@ fn routing_prefers_domain_smarthost_then_default_smarthost_then_mx() {
         Vec::from_iter(smarthosts.map(|one| format!("{} {} {}", one.name(), one.port, one.tls)))
     };
     let partner = "[[outbound.smarthost]]\nhost = '192.0.2.9'\ntls = 'optional'\ndomains = ['Partner.example.']\n";
-    let relayed = sending("", &format!("{SMARTHOST}{partner}{SMARTHOST}port = 465"));
+    let relayed = outbound_file("", &format!("{SMARTHOST}{partner}{SMARTHOST}port = 465"));
     assert_eq!(routes(&relayed, "partner.example"), ["192.0.2.9 25 optional"]);
     assert_eq!(
         routes(&relayed, "sub.partner.example"),
         ["relay.example.net 587 starttls", "relay.example.net 465 implicit"]
     );
-    assert!(routes(&sending(SENDER, partner), "other.example").is_empty());
+    assert!(routes(&outbound_file(SENDER, partner), "other.example").is_empty());
     assert_eq!(parse(TWO_NODES).unwrap().outbound, None);
 }
 
@@ -129,10 +135,10 @@ fn routing_prefers_domain_smarthost_then_default_smarthost_then_mx() {
 fn filter_port_and_policy_default_by_kind() {
     let tables = "[outbound]\nresolvers = ['127.0.0.1']\n[[inbound.filter]]\nkind = 'clamd'\n\
                   hosts = ['/run/clamd', '::1', 'Scan.example.org.', 'scan.example.org:7']";
-    let inbound = parse(&sending(SENDER, tables)).unwrap().inbound.unwrap();
+    let inbound = parse(&outbound_file(SENDER, tables)).unwrap().inbound.unwrap();
     assert_eq!(inbound.resolvers, ["127.0.0.1:53".parse().unwrap()]);
     let filter = &inbound.filters[0];
-    assert_eq!(format!("{} {}", filter.name, filter.when_absent), "clamd defer");
+    assert_eq!(format!("{} {}", filter.name, filter.on_unavailable), "clamd defer");
     assert_eq!(
         Vec::from_iter(filter.hosts.iter().map(ToString::to_string)),
         [
@@ -149,7 +155,7 @@ fn each_invalid_inbound_key_is_reported() {
     let filter = |lines: &str| format!("[[inbound.filter]]\nkind = 'rspamd'\n{lines}\n");
     let list = |lines: &str| format!("[[inbound.subscription]]\nname = 's'\nkind = 'allow'\n{lines}");
     let zone = |lines: &str| format!("[[inbound.block_list]]\nname = 'b'\nzone = 'bl.example.net'\n{lines}");
-    for (tables, said) in [
+    for (tables, expected_message) in [
         ("[inbound]\ntrusted_relays = ['::/0']".to_owned(), "match everyone"),
         (filter("hosts = []"), "there are 0"),
         (filter("hosts = ['http://a']"), "is not a host"),
@@ -161,69 +167,72 @@ fn each_invalid_inbound_key_is_reported() {
         (list("url = 'http://a.example/'"), "begins with https://"),
         (zone("hits = ['10.0.0.2']"), "within 127.0.0.0/8"),
     ] {
-        let found = parse(&sending("", &tables)).unwrap_err().to_string();
-        assert!(found.contains(said), "{found}");
+        let error = parse(&outbound_file("", &tables)).unwrap_err().to_string();
+        assert!(error.contains(expected_message), "{error}");
     }
 }
 
 #[test]
 fn each_invalid_outbound_key_is_reported() {
     let sender = |addresses: &str, helo: &str| format!("sender = {{ addresses = [{addresses}], helo = '{helo}' }}");
-    let of_smarthost = |lines: &str| sending("", &format!("{SMARTHOST}{lines}"));
-    let of_outbound = |lines: &str| sending(SENDER, &format!("[outbound]\n{lines}"));
-    let of_sender = |line: String| sending(&line, "[outbound]");
-    for (text, said) in [
-        (sending("", "[outbound]"), "outbound: outbound mail has no route"),
+    let smarthost_file = |lines: &str| outbound_file("", &format!("{SMARTHOST}{lines}"));
+    let outbound_table_file = |lines: &str| outbound_file(SENDER, &format!("[outbound]\n{lines}"));
+    let sender_file = |line: String| outbound_file(&line, "[outbound]");
+    for (text, expected_message) in [
+        (outbound_file("", "[outbound]"), "outbound: outbound mail has no route"),
         (
-            of_smarthost("domains = ['a.example']"),
+            smarthost_file("domains = ['a.example']"),
             "outbound: outbound mail has no route",
         ),
-        (sending(SENDER, ""), "node n1: sender: no mail leaves"),
+        (outbound_file(SENDER, ""), "node n1: sender: no mail leaves"),
         (
-            of_outbound("relay_from = ['0.0.0.0/1', '128.0.0.0/1']"),
+            outbound_table_file("relay_from = ['0.0.0.0/1', '128.0.0.0/1']"),
             "match everyone",
         ),
         (
-            of_outbound("resolvers = ['localhost']"),
+            outbound_table_file("resolvers = ['localhost']"),
             "not the address of a resolver",
         ),
-        (of_outbound("recipients_per_hour = 0"), "0 is out of bounds"),
-        (of_smarthost("user = 'u'"), "there is no password_file"),
-        (of_outbound("dkim = 'ed25519'"), "expected one of `none`, `rsa`, `both`"),
+        (outbound_table_file("recipients_per_hour = 0"), "0 is out of bounds"),
+        (smarthost_file("user = 'u'"), "there is no password_file"),
         (
-            of_outbound("dkim_skip_name_servers = ['ns 2']"),
+            outbound_table_file("dkim = 'ed25519'"),
+            "expected one of `none`, `rsa`, `both`",
+        ),
+        (
+            outbound_table_file("dkim_skip_name_servers = ['ns 2']"),
             "dkim_skip_name_servers",
         ),
-        (of_smarthost(OAUTH), "there is oauth but no user"),
+        (smarthost_file(OAUTH), "there is oauth but no user"),
         (
-            of_smarthost(&format!("user = 'u'\npassword_file = 'p'\n{OAUTH}")),
+            smarthost_file(&format!("user = 'u'\npassword_file = 'p'\n{OAUTH}")),
             "both password_file and oauth",
         ),
         (
-            of_smarthost(&format!("user = 'u'\n{}", OAUTH.replace("https", "http"))),
+            smarthost_file(&format!("user = 'u'\n{}", OAUTH.replace("https", "http"))),
             "not a URL that begins with https",
         ),
         (
-            of_smarthost(&format!("user = 'u'\n{}", OAUTH.replace("client_secret_file", "scope"))),
+            smarthost_file(&format!("user = 'u'\n{}", OAUTH.replace("client_secret_file", "scope"))),
             "no credential to request a token with",
         ),
-        (of_smarthost("password = 'x'"), "unknown field `password`"),
-        (of_smarthost("tls = 'none'"), "expected one of `starttls`"),
+        (smarthost_file("password = 'x'"), "unknown field `password`"),
+        (smarthost_file("tls = 'none'"), "expected one of `starttls`"),
         (
-            of_smarthost("tls = 'optional'\nuser = 'u'\npassword_file = 'p'"),
+            smarthost_file("tls = 'optional'\nuser = 'u'\npassword_file = 'p'"),
             "could read the password",
         ),
-        (of_sender(sender("", "out.example.org")), "there are 0"),
-        (of_sender(sender("'0.0.0.0'", "out.example.org")), "cannot send from"),
+        (sender_file(sender("", "out.example.org")), "there are 0"),
+        (sender_file(sender("'0.0.0.0'", "out.example.org")), "cannot send from"),
         (
-            of_sender(sender("'192.0.2.7'", "out")),
+            sender_file(sender("'192.0.2.7'", "out")),
             "not a fully qualified host name",
         ),
     ] {
-        let found = problems(&text);
+        let errors = problems(&text);
         assert!(
-            matches!(&found[..], [one] if one.to_string().contains(said)),
-            "{said}: {found:?}"
+            matches!(&errors[..], [one] if one.to_string().contains(expected_message)),
+            "{expected_message}: {errors:?}"
         );
     }
 }
@@ -231,7 +240,7 @@ fn each_invalid_outbound_key_is_reported() {
 #[test]
 fn smarthost_password_is_read_from_file_and_never_shown() {
     let dir = tempfile::tempdir().unwrap();
-    let text = sending("", &format!("{SMARTHOST}user = 'site'\npassword_file = 'password'"));
+    let text = outbound_file("", &format!("{SMARTHOST}user = 'site'\npassword_file = 'password'"));
     let load = || ClusterConfig::parse(&dir.path().join("cluster.toml"), &text).unwrap();
     let missing = load().check_referenced_files().unwrap_err().to_string();
     assert!(
@@ -249,7 +258,7 @@ fn smarthost_password_is_read_from_file_and_never_shown() {
         "tr0ub4dor "
     );
 
-    let text = sending("", &format!("{SMARTHOST}user = 'site'\n{OAUTH}"));
+    let text = outbound_file("", &format!("{SMARTHOST}user = 'site'\n{OAUTH}"));
     let config = ClusterConfig::parse(&dir.path().join("cluster.toml"), &text).unwrap();
     let missing = config.check_referenced_files().unwrap_err().to_string();
     assert!(missing.contains("oauth: client_secret_file: read /"), "{missing}");
@@ -257,24 +266,32 @@ fn smarthost_password_is_read_from_file_and_never_shown() {
 
 #[test]
 fn dkim_signatures_are_the_union_over_all_routes() {
-    let some = format!("{SMARTHOST}domains = ['a.example']\n");
-    for (tables, of_smarthost, made) in [
+    let domain_smarthost = format!("{SMARTHOST}domains = ['a.example']\n");
+    for (tables, smarthost_signatures, cluster_signatures) in [
         (SMARTHOST.to_owned(), Signatures::Both, Signatures::Both),
         (format!("{SMARTHOST}dkim = 'none'"), Signatures::None, Signatures::None),
-        (format!("{some}dkim = 'none'"), Signatures::None, Signatures::Both),
         (
-            format!("[outbound]\ndkim = 'rsa'\n{some}"),
+            format!("{domain_smarthost}dkim = 'none'"),
+            Signatures::None,
+            Signatures::Both,
+        ),
+        (
+            format!("[outbound]\ndkim = 'rsa'\n{domain_smarthost}"),
             Signatures::Rsa,
             Signatures::Rsa,
         ),
         (
-            format!("[outbound]\ndkim = 'none'\n{some}dkim = 'rsa'"),
+            format!("[outbound]\ndkim = 'none'\n{domain_smarthost}dkim = 'rsa'"),
             Signatures::Rsa,
             Signatures::Rsa,
         ),
     ] {
-        let config = parse(&sending(SENDER, &tables)).unwrap();
+        let config = parse(&outbound_file(SENDER, &tables)).unwrap();
         let found = config.outbound.as_ref().unwrap().smarthosts[0].signatures;
-        assert_eq!((found, config.signatures()), (of_smarthost, made), "{tables}");
+        assert_eq!(
+            (found, config.signatures()),
+            (smarthost_signatures, cluster_signatures),
+            "{tables}"
+        );
     }
 }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use anyhow::anyhow;
+use async_trait::async_trait;
 use cluster_config::{Listener, Role, tls};
 use cluster_directory::{BootstrapCluster, Directory, InitialPolicy, NewNode, NewReplica, NewShelf, Read};
 use mail_model::LevelMark;
@@ -10,14 +11,14 @@ use membership::machines::PeerAddresses;
 use node_base::clock::now_ms;
 use node_base::replicator::NodeReplicator;
 use node_base::worker::{Supervisor, Worker};
-use replication::limits::LOG_KEEP_BYTES;
+use replication::limits::LOG_RETENTION_BYTES;
 use replication::quic::{QuicConfig, QuicTimeouts, QuicTransport};
 use replication::{Incarnation, Replicator, ReplicatorConfig, SystemClock};
 use rustls::pki_types::PrivateKeyDer;
 use tokio::time::{sleep, timeout};
 
 use super::setup::{Setup, node_socket};
-use crate::limits::{FOUND_EVERY, PEERS_WITHIN};
+use crate::limits::{BOOTSTRAP_RETRY_INTERVAL, PEER_LOOKUP_TIMEOUT};
 
 /// The version of a cluster that this release bootstraps (DESIGN D21).
 const CLUSTER_VERSION: u32 = 1;
@@ -47,14 +48,14 @@ pub(crate) async fn connect(
     replicator: &NodeReplicator,
     workers: &Supervisor,
 ) -> anyhow::Result<Option<Arc<QuicTransport>>> {
-    let Some(at) = setup.node.listeners.get(&Listener::Quic) else {
+    let Some(binding) = setup.node.listeners.get(&Listener::Quic) else {
         return Ok(None);
     };
     let addresses = PeerAddresses {
         machines: setup.machines.clone(),
         configured: setup.config.peers_of(&setup.node.name).collect(),
     };
-    if timeout(PEERS_WITHIN, addresses.resolve_all()).await.is_err() {
+    if timeout(PEER_LOOKUP_TIMEOUT, addresses.resolve_all()).await.is_err() {
         tracing::warn!("the addresses of some nodes are still being looked up");
     }
     let mut server = tls::node_server_config(&setup.credentials)?;
@@ -63,7 +64,7 @@ pub(crate) async fn connect(
     client.client_auth_cert_resolver = setup.key.clone();
     let config = QuicConfig {
         node: setup.id(),
-        bind: node_socket(at),
+        bind: node_socket(binding),
         peers: setup.machines.peers.clone(),
         server,
         client,
@@ -93,7 +94,7 @@ pub(crate) fn start_maintenance(
     workers: &Supervisor,
 ) {
     replicator.watch_peers();
-    replicator.start_log_retention(LOG_KEEP_BYTES);
+    replicator.start_log_retention(LOG_RETENTION_BYTES);
     workers.start(Bootstrapper(setup.clone(), directory.clone()));
 }
 
@@ -101,6 +102,7 @@ pub(crate) fn start_maintenance(
 /// that bootstrapped the system group may be gone.
 struct Bootstrapper(Arc<Setup>, Directory);
 
+#[async_trait]
 impl Worker for Bootstrapper {
     const NAME: &'static str = "founder";
 
@@ -120,7 +122,7 @@ impl Worker for Bootstrapper {
                 Ok(()) => return tracing::info!("the directory is bootstrapped"),
                 Err(error) => tracing::debug!(%error, "the directory is not bootstrapped yet"),
             }
-            sleep(FOUND_EVERY).await;
+            sleep(BOOTSTRAP_RETRY_INTERVAL).await;
         }
     }
 }

@@ -8,33 +8,33 @@ use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 use super::setup::Setup;
-use crate::limits::SHELVES_SAY_WITHIN;
+use crate::limits::SHELF_METADATA_TIMEOUT;
 
 /// Checks that this release supports every level that the shelves may hold.
 ///
 /// # Errors
 /// If a shelf may hold a level that this release does not support. The error names the release that supports it.
 pub(super) async fn ensure_shelf_levels_supported(setup: &Setup) -> anyhow::Result<()> {
-    let read = setup.shelves().into_iter().map(|shelf| async move {
+    let level_checks = setup.shelves().into_iter().map(|shelf| async move {
         let (name, dir) = (shelf.config.name, shelf.config.dir);
         let label = ShelfLabel::new(&name, 0);
-        let reading = spawn_blocking(move || read_level(&label, &dir));
+        let read_task = spawn_blocking(move || read_level(&label, &dir));
         // Other shelf errors are left to the shelf's supervisor.
-        let mark = timeout(SHELVES_SAY_WITHIN, reading).await.ok()?.ok()?.ok()?;
-        (mark.level > setup.supported_level).then_some((name, mark))
+        let level_mark = timeout(SHELF_METADATA_TIMEOUT, read_task).await.ok()?.ok()?.ok()?;
+        (level_mark.level > setup.supported_level).then_some((name, level_mark))
     });
-    if let Some((name, mark)) = join_all(read).await.into_iter().flatten().next() {
-        let what = format!("{name} of node {}", setup.node.name);
+    if let Some((name, level_mark)) = join_all(level_checks).await.into_iter().flatten().next() {
+        let subject = format!("{name} of node {}", setup.node.name);
         bail!(
             "{}. Nothing was changed",
-            unsupported_level_message(&what, &mark, setup.supported_level)
+            unsupported_level_message(&subject, &level_mark, setup.supported_level)
         );
     }
     Ok(())
 }
 
 /// Returns the error message for an unsupported level, which names the release that supports it.
-pub(super) fn unsupported_level_message(what: &str, mark: &LevelMark, knows: Level) -> String {
+pub(super) fn unsupported_level_message(subject: &str, mark: &LevelMark, max_supported_level: Level) -> String {
     let version = env!("CARGO_PKG_VERSION");
-    format!("{what} is at {mark}: this is holdfast {version}, which knows levels up to {knows}")
+    format!("{subject} is at {mark}: this is holdfast {version}, which knows levels up to {max_supported_level}")
 }

@@ -13,7 +13,7 @@ use std::os::unix::fs::DirBuilderExt;
 
 use anyhow::{Context, bail};
 use cluster_config::{PLAN_FILE, ShelfDir};
-use membership::limits::{NEW_SHELVES_CACHE_BYTES, SHELF_END_WITHIN};
+use membership::limits::{NEW_SHELVES_CACHE_BYTES, SHELF_CLOSE_TIMEOUT};
 use shelf::{ErrorClass, OpenOutcome, ReplicaStore, SharedPool, Shelf, ShelfIdentity, ShelfLabel};
 
 use super::setup::Setup;
@@ -31,10 +31,10 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
         );
     }
     // Every shelf that has been in use holds a copy of the bootstrap plan.
-    if let Some(used) = setup.node.shelves.iter().find(|dir| dir.path.join(PLAN_FILE).exists()) {
+    if let Some(used_shelf) = setup.node.shelves.iter().find(|dir| dir.path.join(PLAN_FILE).exists()) {
         bail!(
             "{} has a shelf that node {} has used: holdfast node restore brings back a node that lost its state directory",
-            used.path.display(),
+            used_shelf.path.display(),
             setup.node.name
         );
     }
@@ -45,18 +45,18 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
         _ => {}
     }
     let pool = SharedPool::new(setup.node.shelves.len(), NEW_SHELVES_CACHE_BYTES)?;
-    let failed = |dir: &ShelfDir| format!("make shelf {} in {}", dir.name, dir.path.display());
+    let error_context = |dir: &ShelfDir| format!("make shelf {} in {}", dir.name, dir.path.display());
     for dir in &setup.node.shelves {
-        create_shelf(setup, dir, &pool).with_context(|| failed(dir))?;
+        create_shelf(setup, dir, &pool).with_context(|| error_context(dir))?;
     }
     // A shelf also stores its high-water marks on the other shelves, so all shelves must exist before the first is opened.
     let (mut shelves, mut stores) = (Vec::new(), Vec::new());
     for dir in &setup.node.shelves {
-        let shelf = open(setup, dir, &pool).with_context(|| failed(dir))?;
-        stores.extend(add_replicas(setup, &shelf, identity(setup, dir)?).with_context(|| failed(dir))?);
+        let shelf = open(setup, dir, &pool).with_context(|| error_context(dir))?;
+        stores.extend(add_replicas(setup, &shelf, identity(setup, dir)?).with_context(|| error_context(dir))?);
         shelves.push((dir, shelf));
     }
-    let seeded = match &setup.plan.restored {
+    let seed_result = match &setup.plan.restored {
         Some(restored) => super::restored::seed_replicas(setup, restored, stores),
         None => {
             drop(stores);
@@ -64,21 +64,24 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
         }
     };
     for (dir, shelf) in shelves {
-        let within = SHELF_END_WITHIN.as_secs();
-        if !shelf.close(SHELF_END_WITHIN) && seeded.is_ok() {
-            bail!("{}: the shelf did not close within {within} s", failed(dir));
+        let timeout_secs = SHELF_CLOSE_TIMEOUT.as_secs();
+        if !shelf.close(SHELF_CLOSE_TIMEOUT) && seed_result.is_ok() {
+            bail!(
+                "{}: the shelf did not close within {timeout_secs} s",
+                error_context(dir)
+            );
         }
-        if seeded.is_ok() {
+        if seed_result.is_ok() {
             tracing::info!(shelf = %dir.name, path = %dir.path.display(), "shelf made");
         }
     }
-    seeded?;
+    seed_result?;
     state.mark_shelves_created()
 }
 
 /// Returns the identity of a shelf according to the bootstrap plan.
 fn identity(setup: &Setup, dir: &ShelfDir) -> anyhow::Result<ShelfIdentity> {
-    let Some(planned) = setup.shelf(dir.name.as_str()) else {
+    let Some(shelf_entry) = setup.shelf(dir.name.as_str()) else {
         bail!(
             "the cluster does not have this shelf: remove it from the cluster file until the node runs, then use holdfast shelf add"
         );
@@ -86,7 +89,7 @@ fn identity(setup: &Setup, dir: &ShelfDir) -> anyhow::Result<ShelfIdentity> {
     Ok(ShelfIdentity {
         cluster: setup.plan.cluster,
         node: setup.id(),
-        shelf: planned.id,
+        shelf: shelf_entry.id,
     })
 }
 
@@ -99,7 +102,7 @@ fn create_shelf(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Res
     // Only this node's plan contains the shelf id, so an existing shelf with that id is left over from an earlier attempt.
     let label = ShelfLabel::new(dir.name.as_str(), 0);
     match shelf::read_identity(&label, &dir.path) {
-        Ok(found) if found == identity => tracing::info!(shelf = %dir.name, "resuming an earlier attempt"),
+        Ok(existing) if existing == identity => tracing::info!(shelf = %dir.name, "resuming an earlier attempt"),
         Err(error) if error.class() == ErrorClass::Newer => return Err(error.into()),
         _ => shelf::init(dir.name.as_str(), &dir.path, &identity, pool)?,
     }

@@ -43,7 +43,7 @@ use net::admission::{Admission, AdmissionLimits};
 use net::certificate::ServiceCertificate;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use node_base::events::{AllowedLevel, EventKind, Journal};
-use node_base::limits::{BLOCK_CACHE_BYTES, SESSIONS_END_WITHIN};
+use node_base::limits::{BLOCK_CACHE_BYTES, SESSION_SHUTDOWN_TIMEOUT};
 use node_base::replicator::NodeReplicator;
 use node_base::systemd;
 use node_base::worker::Supervisor;
@@ -60,8 +60,8 @@ use self::setup::Setup;
 use self::state_dir::StateDir;
 use self::wiring::Wiring;
 use crate::limits::{
-    DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, SHELVES_AWAITED, STOP_WITHIN, TRANSPORT_END_WITHIN,
-    descriptors_wanted,
+    DELIVERIES_SHUTDOWN_TIMEOUT, EVENTS_SHUTDOWN_TIMEOUT, GROUPS_SHUTDOWN_TIMEOUT, SHELF_STARTUP_TIMEOUT,
+    SHUTDOWN_TIMEOUT, TRANSPORT_SHUTDOWN_TIMEOUT, descriptors_needed,
 };
 use crate::listener::{Listeners, MailTls};
 use crate::metrics::Metrics;
@@ -98,7 +98,7 @@ impl ExitReason {
 
 /// The cluster has removed this node, or no longer accepts its key.
 #[derive(Debug, thiserror::Error)]
-pub enum Removed {
+pub enum RemovedError {
     /// The directory confirms the removal of the node with this name.
     #[error(
         "node {0} was removed from the cluster. Its data is not deleted. To use this machine again, empty its state \
@@ -132,7 +132,7 @@ pub enum Removed {
     },
 }
 
-impl Removed {
+impl RemovedError {
     /// The exit status that stops systemd from restarting the node: `EX_CONFIG` of sysexits.h.
     pub const STATUS: u8 = 78;
 
@@ -154,10 +154,15 @@ impl Removed {
 ///
 /// # Errors
 /// If the node cannot start, has been removed ([`RemovedError`]), or encounters a level that it does not support.
-pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> anyhow::Result<ExitReason> {
+pub async fn run(
+    file: &Path,
+    name: &str,
+    max_supported_level: Level,
+    key_age_offset: Duration,
+) -> anyhow::Result<ExitReason> {
     // Install the SIGHUP handler first: without a handler, SIGHUP terminates the process.
     let hangup = signal(SignalKind::hangup())?;
-    let setup = Arc::new(Setup::load(file, name, knows)?);
+    let setup = Arc::new(Setup::load(file, name, max_supported_level)?);
     let mut state = StateDir::lock(&setup.node.state_dir)?;
     state.write_pid();
     anyhow::ensure!(
@@ -166,7 +171,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     );
     levels::ensure_shelf_levels_supported(&setup).await?;
     own_shelves::ensure_not_foreign(&setup).await?;
-    raise_descriptors(setup.config.limits.connections_max);
+    raise_open_file_limit(setup.config.limits.connections_max);
     let mut stop_signals = (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
     let metrics = Metrics::install()?;
     let journal = Journal::open(&setup.node.state_dir, setup.id());
@@ -179,10 +184,10 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         setup.config.service.certificate_names(),
         setup.config.acme.is_some(),
     )?;
-    let mut mail_tls = certificate.tls()?;
+    let mut mail_tls = certificate.tls_config()?;
     let tickets = Tickets::new(mail_tls.ticketer);
     mail_tls.ticketer = tickets.clone();
-    let node_certificate_end = certificate_file_expiry(&setup.node.node_certificate())?;
+    let node_certificate_expiry = certificate_file_expiry(&setup.node.node_certificate())?;
     let mut admin_tls = tls::admin_server_config(&setup.credentials)?;
     admin_tls.cert_resolver = setup.key.clone();
 
@@ -198,7 +203,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     let wiring = Wiring::new(&setup, &replicator, stopping.clone())?;
     let (delivery, directory) = (&wiring.delivery, &wiring.delivery.directory);
     groups::start_maintenance(&setup, &replicator, directory, &supervisor);
-    let local = Arc::new(NodeContext {
+    let node_context = Arc::new(NodeContext {
         plan: setup.plan.clone(),
         id: setup.id(),
         name: setup.node.name.to_string(),
@@ -211,43 +216,49 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         key: setup.key.clone(),
         replicator: replicator.clone(),
         journal: journal.clone(),
-        max_known_level: knows,
+        max_known_level: max_supported_level,
         allowed_level: AllowedLevel::default(),
         directory_view: watch::Sender::default(),
         nearly_full_shelves: watch::Sender::default(),
         stopping,
     });
     let status = Arc::new(NodeStatus {
-        local: local.clone(),
+        node: node_context.clone(),
         certificate,
-        node_certificate_expiry: node_certificate_end,
+        node_certificate_expiry,
         acme: Acme::default(),
         dkim: delivery.dkim.clone(),
         screening: delivery.screening.clone(),
         fitness: Fitness::default(),
-        held: HeldMail::default(),
+        held_mail: HeldMail::default(),
         undeliverable: watch::Sender::default(),
         backup: watch::Sender::default(),
         workers: supervisor,
     });
-    let way_out = delivery.relay_policy.clone();
-    let srs_keys = Box::new(move |secret: &[u8], made_ms| way_out.set_srs_keys(secret, made_ms));
-    let keys = KeyRotator::new(local.clone(), directory.clone(), srs_keys, tickets, key_ahead)?;
+    let relay_policy = delivery.relay_policy.clone();
+    let srs_keys = Box::new(move |secret: &[u8], made_ms| relay_policy.set_srs_keys(secret, made_ms));
+    let keys = KeyRotator::new(
+        node_context.clone(),
+        directory.clone(),
+        srs_keys,
+        tickets,
+        key_age_offset,
+    )?;
     let mut background = workers::start(&wiring, &status, &metrics, &setup.node.state_dir, hangup, keys);
     let sessions = TaskTracker::new();
     background.extend(workers::start_sending(delivery, &status, &setup.node, &sessions));
-    let name_server = NameServer::new(&local, directory, status.acme.texts());
-    let calls = NodeCalls::new(&setup.credentials, &local)?;
-    let floating = kernel.map(|kernel| Floating::new(kernel, &local, directory, calls.clone()));
+    let name_server = NameServer::new(&node_context, directory, status.acme.texts());
+    let calls = NodeCalls::new(&setup.credentials, &node_context)?;
+    let floating = kernel.map(|kernel| Floating::new(kernel, &node_context, directory, calls.clone()));
     background.extend(name_server.clone().map(|server| status.workers.start(server)));
     background.extend(floating.clone().map(|floating| status.workers.start(floating)));
-    let restores = backup::Restores::new(local.clone(), calls, setup.node.state_dir.clone());
+    let restores = backup::Restores::new(node_context.clone(), calls, setup.node.state_dir.clone());
     let restart = Arc::new(Notify::new());
     let admin = AdminApi::new(wiring.admin(&status, restores, restart.clone()));
-    let admission = Admission::new(AdmissionLimits::of(&setup.config));
+    let admission = Admission::new(AdmissionLimits::from_config(&setup.config));
     let web = web::server(
         &wiring.web(),
-        (&local, status.report_fn()),
+        (&node_context, status.report_fn()),
         (&status.acme, status.certificate.clone()),
         (&setup.node, &setup.credentials),
         mail_tls.clone(),
@@ -261,27 +272,27 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         &sessions,
     )?;
     let version = env!("CARGO_PKG_VERSION");
-    let this = Subject::Node(setup.id());
+    let subject = Subject::Node(setup.id());
     journal.record(
         EventKind::NodeStarted,
-        this,
+        subject,
         format!("node {name} serves, version {version}"),
     );
     systemd::notify_ready(name);
 
-    let ending = tokio::select! {
+    let exit_reason = tokio::select! {
         _ = stop_signals.0.recv() => Ok(ExitReason::Stop),
         _ = stop_signals.1.recv() => Ok(ExitReason::Stop),
         () = restart.notified() => Ok(ExitReason::Restart),
-        mark = replicator.wait_for_unsupported_level() => Err(anyhow!(levels::unsupported_level_message("the cluster", &mark, knows))),
-        peer = setup.machines.wait_until_removed(|node| replicator.health().dead.contains(&node)) => Err(anyhow!(Removed::new(&setup.node, peer))),
+        mark = replicator.wait_for_unsupported_level() => Err(anyhow!(levels::unsupported_level_message("the cluster", &mark, max_supported_level))),
+        peer = setup.machines.wait_until_removed(|node| replicator.health().dead.contains(&node)) => Err(anyhow!(RemovedError::new(&setup.node, peer))),
     };
-    let text = match &ending {
+    let text = match &exit_reason {
         Ok(ExitReason::Stop) => format!("node {name} was told to stop"),
         Ok(ExitReason::Restart) => format!("node {name} was told to restart"),
         Err(reason) => format!("node {name} stops: {reason}"),
     };
-    journal.record(EventKind::NodeStops, this, text);
+    journal.record(EventKind::NodeStops, subject, text);
     systemd::notify_stopping();
     start_exit_deadline();
     stop.send_replace(true);
@@ -297,7 +308,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     )
     .await;
     tracing::info!("node has stopped");
-    ending
+    exit_reason
 }
 
 /// Starts managing the shelves, and waits a limited time for them to come into use. A node without a usable shelf serves data
@@ -313,7 +324,7 @@ async fn start_shelves(
         let directory = directory.clone();
         Box::pin(async move { retire_shelf(&directory, shelf).await.map_err(|error| error.to_string()) })
     });
-    let common = shelves::Common {
+    let shelf_context = shelves::ShelfContext {
         node: setup.id(),
         node_name: setup.node.name.to_string(),
         pool: pool.clone(),
@@ -322,16 +333,16 @@ async fn start_shelves(
         retire,
         full_percent: setup.config.limits.shelf_full_percent,
         probation: Duration::from_secs(setup.config.limits.shelf_probation_s.into()),
-        copies: setup.copies()?,
+        copies: setup.state_file_copies()?,
     };
-    let managed = Arc::new(Shelves::new(common));
+    let managed = Arc::new(Shelves::new(shelf_context));
     setup.shelves().into_iter().for_each(|shelf| managed.add(shelf));
-    shelves::await_first_open(&managed, SHELVES_AWAITED).await;
-    let is_alone = setup.machines.current().nodes.len() == 1;
+    shelves::await_first_open(&managed, SHELF_STARTUP_TIMEOUT).await;
+    let is_single_node = setup.machines.current().nodes.len() == 1;
     // Wait once more before giving up: after a transient read error, the next attempt to open a shelf succeeds.
-    if is_alone
+    if is_single_node
         && managed.iter().all(|shelf| shelf.is_out_of_use())
-        && !shelves::wait_for_any_in_use(&managed, SHELVES_AWAITED).await
+        && !shelves::wait_for_any_in_use(&managed, SHELF_STARTUP_TIMEOUT).await
     {
         let reasons = managed
             .iter()
@@ -358,7 +369,7 @@ async fn shut_down(
     shelves: &Shelves,
 ) {
     sessions.close();
-    if timeout(SESSIONS_END_WITHIN, sessions.wait()).await.is_err() {
+    if timeout(SESSION_SHUTDOWN_TIMEOUT, sessions.wait()).await.is_err() {
         tracing::warn!(
             sessions = sessions.len(),
             "some sessions did not end in time, aborting them"
@@ -369,48 +380,50 @@ async fn shut_down(
     }
     // Close the sessions' last deliveries: an open delivery would make the next identical message look like a duplicate.
     let closer = DeliveryCloser::new(delivery.store.clone());
-    let hits = timeout(
-        DELIVERIES_END_WITHIN,
+    let report_hits = timeout(
+        DELIVERIES_SHUTDOWN_TIMEOUT,
         delivery.screening.lists().rules.report_hits(&delivery.directory),
     );
-    let (closed, _) = tokio::join!(timeout(DELIVERIES_END_WITHIN, closer.run_once()), hits);
-    if closed.is_err() {
+    let (close_result, _) = tokio::join!(timeout(DELIVERIES_SHUTDOWN_TIMEOUT, closer.run_once()), report_hits);
+    if close_result.is_err() {
         tracing::warn!("timed out closing deliveries, some stay open");
     }
     delivery.delivery_log.flush().await;
     // Any remaining events are submitted at the next start.
-    let _ = timeout(EVENTS_END_WITHIN, journal.flushed()).await;
-    if timeout(GROUPS_END_WITHIN, replicator.stop()).await.is_err() {
+    let _ = timeout(EVENTS_SHUTDOWN_TIMEOUT, journal.flushed()).await;
+    if timeout(GROUPS_SHUTDOWN_TIMEOUT, replicator.stop()).await.is_err() {
         tracing::warn!("timed out stopping some groups");
     }
     if let Some(transport) = transport {
-        transport.close(TRANSPORT_END_WITHIN).await;
+        transport.close(TRANSPORT_SHUTDOWN_TIMEOUT).await;
     }
     shelves::close(shelves).await;
 }
 
 /// Starts the shutdown deadline, after which the process exits even if something hangs.
 fn start_exit_deadline() {
-    let wait = move || {
-        std::thread::sleep(STOP_WITHIN);
+    let exit_after_timeout = move || {
+        std::thread::sleep(SHUTDOWN_TIMEOUT);
         tracing::error!("shutdown timed out, exiting without cleanup");
         std::process::exit(1);
     };
     // If the thread cannot be spawned, the sender of the signal has to kill the process.
-    let _ = std::thread::Builder::new().name("stop-deadline".to_owned()).spawn(wait);
+    let _ = std::thread::Builder::new()
+        .name("stop-deadline".to_owned())
+        .spawn(exit_after_timeout);
 }
 
 /// Raises the open file limit. Connections and database files need far more descriptors than a login shell allows.
-fn raise_descriptors(connections_max: u32) {
-    let needed = descriptors_wanted(connections_max);
-    let raised = getrlimit(Resource::RLIMIT_NOFILE).and_then(|(soft, hard)| {
+fn raise_open_file_limit(connections_max: u32) {
+    let needed = descriptors_needed(connections_max);
+    let new_limit = getrlimit(Resource::RLIMIT_NOFILE).and_then(|(soft, hard)| {
         let wanted = needed.min(hard);
         if soft < wanted {
             setrlimit(Resource::RLIMIT_NOFILE, wanted, hard)?;
         }
         Ok(soft.max(wanted))
     });
-    match raised {
+    match new_limit {
         Ok(limit) if limit < needed => {
             tracing::warn!(
                 limit,

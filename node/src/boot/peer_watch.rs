@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use cluster_directory::Subject;
 use mail_model::NodeId;
 use membership::context::NodeContext;
@@ -13,13 +14,13 @@ use node_base::events::EventKind;
 use node_base::worker::Worker;
 use tokio::time::sleep;
 
-use crate::limits::{EVENTS_SETTLE, OTHERS_EVERY};
+use crate::limits::{PEER_EVENTS_STARTUP_DELAY, PEER_WATCH_INTERVAL};
 
 /// The state of the other nodes and of the local clock.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Snapshot {
-    silent: BTreeSet<NodeId>,
-    clock: Option<String>,
+    silent_nodes: BTreeSet<NodeId>,
+    clock_warning: Option<String>,
 }
 
 /// The last reported state, and the state at the previous check.
@@ -31,25 +32,32 @@ struct ReportedState {
 
 impl ReportedState {
     /// Returns the changes to report: those seen in two consecutive checks.
-    fn update(&mut self, now: Snapshot) -> (Vec<(NodeId, bool)>, Option<Option<String>>) {
-        let is_stable = |node: &&NodeId| self.previous.silent.contains(*node) == now.silent.contains(*node);
-        let changed = self.reported.silent.symmetric_difference(&now.silent).filter(is_stable);
-        let changed: Vec<_> = changed.map(|node| (*node, now.silent.contains(node))).collect();
+    fn update(&mut self, current: Snapshot) -> (Vec<(NodeId, bool)>, Option<Option<String>>) {
+        let is_stable =
+            |node: &&NodeId| self.previous.silent_nodes.contains(*node) == current.silent_nodes.contains(*node);
+        let changed = self
+            .reported
+            .silent_nodes
+            .symmetric_difference(&current.silent_nodes)
+            .filter(is_stable);
+        let changed: Vec<_> = changed
+            .map(|node| (*node, current.silent_nodes.contains(node)))
+            .collect();
         for (node, is_silent) in &changed {
             if *is_silent {
-                self.reported.silent.insert(*node);
+                self.reported.silent_nodes.insert(*node);
             } else {
-                self.reported.silent.remove(node);
+                self.reported.silent_nodes.remove(node);
             }
         }
         // The clock message includes the offset, which always varies, so compare only its presence.
-        let clock = (self.reported.clock.is_some() != now.clock.is_some()
-            && self.previous.clock.is_some() == now.clock.is_some())
-        .then(|| now.clock.clone());
+        let clock = (self.reported.clock_warning.is_some() != current.clock_warning.is_some()
+            && self.previous.clock_warning.is_some() == current.clock_warning.is_some())
+        .then(|| current.clock_warning.clone());
         if let Some(clock) = &clock {
-            self.reported.clock.clone_from(clock);
+            self.reported.clock_warning.clone_from(clock);
         }
-        self.previous = now;
+        self.previous = current;
         (changed, clock)
     }
 }
@@ -57,29 +65,33 @@ impl ReportedState {
 /// The worker that emits events about other nodes and the clock.
 pub(super) struct PeerWatch(pub(super) Arc<NodeContext>);
 
+#[async_trait]
 impl Worker for PeerWatch {
     const NAME: &'static str = "node-events";
 
     async fn work(&self) {
         let (local, journal) = (&self.0, &self.0.journal);
         // Nodes that start together cannot reach each other at first.
-        sleep(EVENTS_SETTLE).await;
+        sleep(PEER_EVENTS_STARTUP_DELAY).await;
         let mut state = ReportedState::default();
         loop {
-            let now = Snapshot {
-                silent: local.replicator.health().dead,
-                clock: local.clock_warning(),
+            let current = Snapshot {
+                silent_nodes: local.replicator.health().dead,
+                clock_warning: local.clock_warning(),
             };
-            let (nodes, clock) = state.update(now);
+            let (nodes, clock) = state.update(current);
             for (node, is_silent) in nodes {
                 if local.machines.current().has_removed(node) {
                     continue;
                 }
-                let (name, own) = (local.names.node(node), &local.name);
+                let (name, local_name) = (local.names.node(node), &local.name);
                 let (kind, text) = if is_silent {
-                    (EventKind::NodeSilent, format!("node {name} does not answer {own}"))
+                    (
+                        EventKind::NodeSilent,
+                        format!("node {name} does not answer {local_name}"),
+                    )
                 } else {
-                    (EventKind::NodeBack, format!("node {name} answers {own} again"))
+                    (EventKind::NodeBack, format!("node {name} answers {local_name} again"))
                 };
                 journal.record(kind, Subject::Node(node), text);
             }
@@ -93,7 +105,7 @@ impl Worker for PeerWatch {
                     }
                 }
             }
-            sleep(OTHERS_EVERY).await;
+            sleep(PEER_WATCH_INTERVAL).await;
         }
     }
 }
@@ -106,11 +118,11 @@ mod tests {
     fn only_lasting_changes_are_reported_and_only_once() {
         let node = NodeId([1; 16]);
         let silent = || Snapshot {
-            silent: BTreeSet::from([node]),
-            clock: None,
+            silent_nodes: BTreeSet::from([node]),
+            clock_warning: None,
         };
-        let mut told = ReportedState::default();
-        let mut nodes = |now: Snapshot| told.update(now).0;
+        let mut state = ReportedState::default();
+        let mut nodes = |snapshot: Snapshot| state.update(snapshot).0;
         assert_eq!(nodes(silent()), []);
         assert_eq!(nodes(Snapshot::default()), []);
         assert_eq!(nodes(silent()), []);
@@ -123,15 +135,15 @@ mod tests {
 
     #[test]
     fn clock_drift_and_recovery_are_reported() {
-        let wrong = |by: &str| Snapshot {
-            clock: Some(by.to_owned()),
+        let drifting = |offset: &str| Snapshot {
+            clock_warning: Some(offset.to_owned()),
             ..Snapshot::default()
         };
-        let mut told = ReportedState::default();
-        let mut clock = |now: Snapshot| told.update(now).1;
-        assert_eq!(clock(wrong("7 s")), None);
-        assert_eq!(clock(wrong("8 s")), Some(Some("8 s".to_owned())));
-        assert_eq!(clock(wrong("9 s")), None);
+        let mut state = ReportedState::default();
+        let mut clock = |snapshot: Snapshot| state.update(snapshot).1;
+        assert_eq!(clock(drifting("7 s")), None);
+        assert_eq!(clock(drifting("8 s")), Some(Some("8 s".to_owned())));
+        assert_eq!(clock(drifting("9 s")), None);
         assert_eq!(clock(Snapshot::default()), None);
         assert_eq!(clock(Snapshot::default()), Some(None));
     }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use cluster_directory::Subject;
 use membership::context::NodeContext;
 use net::certificate::ServiceCertificate;
@@ -13,11 +14,12 @@ use tokio::task::spawn_blocking;
 
 /// The worker that reloads the certificate on SIGHUP.
 pub(super) struct Reload {
-    pub(super) local: Arc<NodeContext>,
+    pub(super) node: Arc<NodeContext>,
     pub(super) certificate: Arc<ServiceCertificate>,
     pub(super) hangup: Mutex<Signal>,
 }
 
+#[async_trait]
 impl Worker for Reload {
     const NAME: &'static str = "reload";
 
@@ -27,7 +29,7 @@ impl Worker for Reload {
             id,
             journal,
             ..
-        } = &*self.local;
+        } = &*self.node;
         let mut hangup = self.hangup.lock().await;
         while hangup.recv().await.is_some() {
             let certificate = self.certificate.clone();

@@ -28,7 +28,7 @@ pub(super) fn seed_replicas(
     let (file, scratch) = (dir.join(SOURCE_FILE), dir.join(SCRATCH_DIR));
     let remove_scratch = || ignore_not_found(&scratch, fs::remove_dir_all(&scratch));
     remove_scratch()?;
-    stores.retain(|store| !replication::Seeder::is_done(store));
+    stores.retain(|store| !replication::ReplicaSeeder::is_done(store));
     if !stores.is_empty() {
         let source = BackupSource::load(dir).map_err(|error| anyhow!(error))?;
         fs::create_dir(&scratch).with_context(|| format!("make {}", scratch.display()))?;
@@ -36,10 +36,10 @@ pub(super) fn seed_replicas(
             let seeder = Seeder::open(&source, (restored, bootstrap_command(setup)), &scratch).await?;
             for members in setup.groups() {
                 let group = members.group;
-                let here = Vec::from_iter(stores.extract_if(.., |store| store.group() == group));
-                if !here.is_empty() {
-                    let seeded = Box::pin(seeder.seed(members, here)).await;
-                    seeded.with_context(|| format!("restore group {group}"))?;
+                let local_stores = Vec::from_iter(stores.extract_if(.., |store| store.group() == group));
+                if !local_stores.is_empty() {
+                    let seed_result = Box::pin(seeder.seed(members, local_stores)).await;
+                    seed_result.with_context(|| format!("restore group {group}"))?;
                 }
             }
             anyhow::Ok(())
@@ -58,8 +58,8 @@ pub(super) fn seed_replicas(
     ignore_not_found(&file, fs::remove_file(&file))
 }
 
-fn ignore_not_found(path: &Path, removed: std::io::Result<()>) -> anyhow::Result<()> {
-    match removed {
+fn ignore_not_found(path: &Path, result: std::io::Result<()>) -> anyhow::Result<()> {
+    match result {
         Err(error) if error.kind() != ErrorKind::NotFound => {
             Err(error).with_context(|| format!("remove {}", path.display()))
         }

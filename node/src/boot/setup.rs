@@ -13,12 +13,12 @@ use cluster_config::{
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use membership::keys::OwnKey;
 use membership::machines::Machines;
-use membership::shelves::{Copies, ShelfSpec};
+use membership::shelves::{ShelfSpec, StateFileCopies};
 use nix::unistd::{Uid, User};
 use replication::{GroupPlan, ReplicaPlace};
 use shelf::ShelfConfig;
 
-use super::Removed;
+use super::RemovedError;
 
 /// The configuration and identity that a node starts with.
 pub(crate) struct Setup {
@@ -37,49 +37,60 @@ pub(crate) struct Setup {
 
 impl Setup {
     /// Reads everything that node `name` needs to start, for a binary that supports levels up to `max_supported_level`.
-    pub(crate) fn load(file: &Path, name: &str, knows: Level) -> anyhow::Result<Self> {
+    pub(crate) fn load(file: &Path, name: &str, max_supported_level: Level) -> anyhow::Result<Self> {
         let config = ClusterConfig::load(file)?;
         let Some(node) = config.node(name).cloned() else {
-            let known: Vec<_> = config.nodes.iter().map(|node| node.name.as_str()).collect();
-            bail!("{} has no node {name}, it has {}", file.display(), known.join(", "));
+            let node_names: Vec<_> = config.nodes.iter().map(|node| node.name.as_str()).collect();
+            bail!(
+                "{} has no node {name}, it has {}",
+                file.display(),
+                node_names.join(", ")
+            );
         };
         let plan = BootstrapPlan::load(&node.state_dir)
-            .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &user())))?;
+            .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &current_user())))?;
         let inventory = Inventory::load_or(&node.state_dir, &plan)?;
         for line in plan.differences(&config) {
             tracing::warn!("the cluster file differs from the bootstrap plan, which takes precedence: {line}");
         }
         let credentials = tls::Credentials::load(&node.node_certificate(), &node.authority())
-            .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &user())))?;
-        let certified = credentials.node()?;
-        if inventory.has_removed(certified) {
-            bail!(Removed::Confirmed(name.to_owned()));
+            .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &current_user())))?;
+        let certificate_node_id = credentials.node()?;
+        if inventory.has_removed(certificate_node_id) {
+            bail!(RemovedError::Confirmed(name.to_owned()));
         }
         // After a recovery of the directory, another node may have the same name.
-        let own = inventory
+        let matching_entry = inventory
             .nodes
             .iter()
-            .find(|entry| entry.id == certified && entry.name == name);
-        let Some(planned) = own.or_else(|| inventory.node(name)).cloned() else {
+            .find(|entry| entry.id == certificate_node_id && entry.name == name);
+        let Some(node_entry) = matching_entry.or_else(|| inventory.node(name)).cloned() else {
             bail!("the cluster has no node {name}: holdfast node add {name} makes its state directory");
         };
-        if certified != planned.id {
+        if certificate_node_id != node_entry.id {
             bail!(
-                "the certificate of node {name} is for node {certified}, the plan says {}",
-                planned.id
+                "the certificate of node {name} is for node {certificate_node_id}, the plan says {}",
+                node_entry.id
             );
         }
-        let (key, known) = (OwnKey::load(name, &node.state_dir)?, credentials.known_keys().clone());
-        let machines = Arc::new(Machines::new(planned.id, node.clone(), knows, &plan, inventory, known));
+        let (key, node_names) = (OwnKey::load(name, &node.state_dir)?, credentials.known_keys().clone());
+        let machines = Arc::new(Machines::new(
+            node_entry.id,
+            node.clone(),
+            max_supported_level,
+            &plan,
+            inventory,
+            node_names,
+        ));
         Ok(Self {
             config,
             node,
             plan,
-            inventory_entry: planned,
+            inventory_entry: node_entry,
             credentials,
             key,
             machines,
-            supported_level: knows,
+            supported_level: max_supported_level,
         })
     }
 
@@ -103,7 +114,7 @@ impl Setup {
     ///
     /// # Errors
     /// When a file cannot be read.
-    pub(crate) fn copies(&self) -> anyhow::Result<Copies> {
+    pub(crate) fn state_file_copies(&self) -> anyhow::Result<StateFileCopies> {
         let copy = |name| {
             let path = self.node.state_dir.join(name);
             let bytes = std::fs::read(&path).with_context(|| format!("read {}", path.display()))?;
@@ -126,14 +137,14 @@ impl Setup {
     /// Returns the initial replicas of a shelf.
     pub(crate) fn replicas_on(&self, shelf: ShelfId) -> impl Iterator<Item = (ReplicaId, GroupId)> {
         self.plan.groups.iter().flat_map(move |group| {
-            let here = group.replicas.iter().filter(move |replica| replica.shelf == shelf);
-            here.map(|replica| (replica.id, group.id))
+            let on_shelf = group.replicas.iter().filter(move |replica| replica.shelf == shelf);
+            on_shelf.map(|replica| (replica.id, group.id))
         })
     }
 
     /// Returns the groups in the form that `replication` expects.
     pub(crate) fn groups(&self) -> Vec<GroupPlan> {
-        let of_role = |group: &cluster_config::BootstrapGroup, role| {
+        let replicas_with_role = |group: &cluster_config::BootstrapGroup, role| {
             let replicas = group.replicas.iter().filter(|replica| replica.role == role);
             let place = |replica: &cluster_config::ReplicaPlan| ReplicaPlace {
                 node: replica.node,
@@ -143,8 +154,8 @@ impl Setup {
         };
         let plan = |group: &cluster_config::BootstrapGroup| GroupPlan {
             group: group.id,
-            voters: of_role(group, Role::Voter),
-            learners: of_role(group, Role::Learner),
+            voters: replicas_with_role(group, Role::Voter),
+            learners: replicas_with_role(group, Role::Learner),
             level: Level::FIRST,
         };
         self.plan.groups.iter().map(plan).collect()
@@ -171,7 +182,7 @@ fn advice(kind: Option<io::ErrorKind>, node: &NodeConfig, user: &str) -> String 
 }
 
 /// Returns the name of the user that this process runs as.
-fn user() -> String {
+fn current_user() -> String {
     let id = Uid::effective();
     let user = User::from_uid(id).ok().flatten();
     user.map_or_else(|| id.to_string(), |user| user.name)
@@ -179,13 +190,13 @@ fn user() -> String {
 
 /// Returns the bind address of the node transport, which uses one socket for incoming and outgoing traffic. With several
 /// configured addresses, this is the dual-stack wildcard, or the IPv4 wildcard if all of them are IPv4.
-pub(crate) fn node_socket(at: &ListenerBinding) -> SocketAddr {
-    let address = match at.bind.as_slice() {
+pub(crate) fn node_socket(binding: &ListenerBinding) -> SocketAddr {
+    let address = match binding.bind.as_slice() {
         [only] => *only,
         several if several.iter().all(IpAddr::is_ipv4) => Ipv4Addr::UNSPECIFIED.into(),
         _ => Ipv6Addr::UNSPECIFIED.into(),
     };
-    SocketAddr::new(address, at.port)
+    SocketAddr::new(address, binding.port)
 }
 
 #[cfg(test)]

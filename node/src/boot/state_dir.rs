@@ -15,7 +15,7 @@ use cluster_config::{LOCK_FILE, PID_FILE, SHELVES_CREATED_FILE, SHELVES_CREATED_
 use nix::errno::Errno;
 use nix::fcntl::{Flock, FlockArg};
 
-const MODE: u32 = 0o600;
+const FILE_MODE: u32 = 0o600;
 
 /// A state directory that this process has locked. Dropping it releases the lock.
 pub(crate) struct StateDir {
@@ -32,7 +32,7 @@ impl StateDir {
             .write(true)
             .create(true)
             .truncate(false)
-            .mode(MODE)
+            .mode(FILE_MODE)
             .open(&path)
             .with_context(|| format!("open {}", path.display()))?;
         match Flock::lock(file, FlockArg::LockExclusiveNonblock) {
@@ -70,7 +70,11 @@ impl StateDir {
     pub(crate) fn mark_shelves_created(&self) -> anyhow::Result<()> {
         let path = self.dir.join(SHELVES_CREATED_FILE);
         let write = || {
-            let mut file = OpenOptions::new().write(true).create_new(true).mode(MODE).open(&path)?;
+            let mut file = OpenOptions::new()
+                .write(true)
+                .create_new(true)
+                .mode(FILE_MODE)
+                .open(&path)?;
             file.write_all(SHELVES_CREATED_NOTE.as_bytes())?;
             file.sync_all()?;
             File::open(&self.dir)?.sync_all()

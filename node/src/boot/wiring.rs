@@ -60,7 +60,9 @@ impl Wiring {
             trusted_from: service.trusted_from.clone(),
         };
         let inbound = &setup.config.inbound;
-        let senders = inbound.as_ref().map(|it| Senders::new(it, settings.host.clone()));
+        let senders = inbound
+            .as_ref()
+            .map(|config| Senders::new(config, settings.host.clone()));
         let delivery_log = DeliveryLog::open(&setup.node.state_dir, limits.delivery_log_days);
         let mut auth = Authenticator::new(directory.clone())?;
         auth.set_issuer(setup.config.oauth.clone());
@@ -85,7 +87,7 @@ impl Wiring {
                 setup.node.sender.is_some(),
             ),
             screening: Screening::new(inbound.clone(), senders, setup.node.state_dir.clone()),
-            store: Mailstore::with_views_in(setup.node.state_dir.join(VIEWS_DIR), client),
+            store: Mailstore::with_view_cache_dir(setup.node.state_dir.join(VIEWS_DIR), client),
             directory,
             delivery_log: delivery_log.context("open the delivery log")?,
             settings,
@@ -128,7 +130,7 @@ impl Wiring {
 
     pub(super) fn admin(&self, status: &Arc<NodeStatus>, restores: Restores, restart: Arc<Notify>) -> AdminContext {
         AdminContext {
-            local: status.local.clone(),
+            local: status.node.clone(),
             store: self.delivery.store.clone(),
             directory: self.delivery.directory.clone(),
             auth: self.session.auth.clone(),

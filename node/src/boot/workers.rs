@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use accounts::{DeletedMailWorker, Eraser};
 use admin::HeldMailMonitor;
+use async_trait::async_trait;
 use auth::{IssuerWatch, LoginRecorder, ScramWatch};
 use backup::{BackupScheduler, BackupWorker};
 use cluster_config::NodeConfig;
@@ -49,7 +50,7 @@ pub(super) fn start(
     hangup: Signal,
     keys: KeyRotator,
 ) -> Vec<AbortHandle> {
-    let (delivery, auth, local) = (&wiring.delivery, &wiring.session.auth, &status.local);
+    let (delivery, auth, local) = (&wiring.delivery, &wiring.session.auth, &status.node);
     let DeliveryContext {
         store,
         directory,
@@ -73,10 +74,10 @@ pub(super) fn start(
         allowed_level: local.allowed_level.clone(),
         replace_after: Duration::from_secs(limits.replace_after_s.into()),
     };
-    let mut started = vec![
+    let mut abort_handles = vec![
         workers.start(upkeep),
         workers.start(Reload {
-            local: local.clone(),
+            node: local.clone(),
             certificate: status.certificate.clone(),
             hangup: hangup.into(),
         }),
@@ -102,7 +103,7 @@ pub(super) fn start(
         workers.start(HeldMailMonitor {
             context: delivery.clone(),
             journal: local.journal.clone(),
-            held: status.held.clone(),
+            held: status.held_mail.clone(),
         }),
         workers.start(UndeliverableExpiry {
             context: delivery.clone(),
@@ -142,11 +143,11 @@ pub(super) fn start(
         )),
     ];
     if local.config.inbound.iter().any(|inbound| !inbound.filters.is_empty()) {
-        started.push(workers.start(FilterWatch {
+        abort_handles.push(workers.start(FilterWatch {
             screening: screening.clone(),
             journal: local.journal.clone(),
             node: local.id,
-            name: local.name.clone(),
+            node_name: local.name.clone(),
         }));
     }
     if local
@@ -155,14 +156,14 @@ pub(super) fn start(
         .iter()
         .any(|inbound| !inbound.subscriptions.is_empty())
     {
-        started.push(workers.start(Subscriber(screening.clone())));
+        abort_handles.push(workers.start(Subscriber(screening.clone())));
     }
-    started.extend(screening.block_list_probe().map(|probe| workers.start(probe)));
+    abort_handles.extend(screening.block_list_probe().map(|probe| workers.start(probe)));
     if local.config.oauth.is_some() {
-        started.push(workers.start(IssuerWatch(auth.clone())));
+        abort_handles.push(workers.start(IssuerWatch(auth.clone())));
     }
     if screening.filters().can_learn() {
-        started.push(workers.start(FilterTrainer(screening.clone(), directory.clone())));
+        abort_handles.push(workers.start(FilterTrainer(screening.clone(), directory.clone())));
     }
     if let Some(config) = local.config.acme.clone() {
         let (local, directory) = (local.clone(), directory.clone());
@@ -173,7 +174,7 @@ pub(super) fn start(
             directory.clone(),
             state_dir.to_owned(),
         );
-        started.extend([
+        abort_handles.extend([
             workers.start(follower),
             workers.start(Orderer {
                 local,
@@ -183,7 +184,7 @@ pub(super) fn start(
             }),
         ]);
     }
-    started
+    abort_handles
 }
 
 /// Starts the workers for outbound mail, if outbound mail is configured. Returns the handles of the workers that must end before
@@ -194,7 +195,7 @@ pub(super) fn start_sending(
     node: &NodeConfig,
     sessions: &TaskTracker,
 ) -> Vec<AbortHandle> {
-    let local = &status.local;
+    let local = &status.node;
     let Some(outbound) = &local.config.outbound else {
         return Vec::new();
     };
@@ -218,7 +219,7 @@ pub(super) fn start_sending(
         }),
         workers.start(SenderCheck {
             fitness: status.fitness.clone(),
-            local: local.clone(),
+            node: local.clone(),
             resolver,
         }),
     ]
@@ -227,6 +228,7 @@ pub(super) fn start_sending(
 /// Writes the events of this node into the directory.
 struct JournalWorker(Journal, Directory);
 
+#[async_trait]
 impl Worker for JournalWorker {
     const NAME: &'static str = "journal";
 
@@ -239,6 +241,7 @@ impl Worker for JournalWorker {
 /// Runs a [`Sweeper`].
 struct SweepWorker(Sweeper);
 
+#[async_trait]
 impl Worker for SweepWorker {
     const NAME: &'static str = "sweeper";
 

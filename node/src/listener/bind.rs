@@ -10,10 +10,10 @@ use net::limits::BACKLOG;
 use nix::sys::socket::{setsockopt, sockopt};
 use tokio::net::{TcpListener, TcpSocket};
 
-use crate::limits::{KEEPALIVE_AFTER, KEEPALIVE_EVERY, KEEPALIVE_PROBES};
+use crate::limits::{KEEPALIVE_IDLE_TIME, KEEPALIVE_INTERVAL, KEEPALIVE_PROBES};
 
 /// A port that is bound but not listening yet.
-pub(crate) struct Bound {
+pub(crate) struct BoundPort {
     pub(crate) listener: Listener,
     address: SocketAddr,
     socket: TcpSocket,
@@ -37,16 +37,16 @@ fn advice(error: &io::Error) -> &'static str {
     }
 }
 
-impl Bound {
+impl BoundPort {
     /// Binds a port.
     pub(crate) fn bind(listener: Listener, address: SocketAddr) -> Result<Self, BindError> {
-        let failed = |error| BindError {
+        let bind_error = |error| BindError {
             listener,
             address,
             error,
         };
-        let socket = socket(address).map_err(failed)?;
-        socket.bind(address).map_err(failed)?;
+        let socket = socket(address).map_err(bind_error)?;
+        socket.bind(address).map_err(bind_error)?;
         Ok(Self {
             listener,
             address,
@@ -70,15 +70,19 @@ impl Bound {
 }
 
 /// Binds the UDP ports of the listener `dns`.
-pub(super) fn datagrams(at: &ListenerBinding) -> Result<Vec<DnsUdpSocket>, BindError> {
-    let take = |address| {
+pub(super) fn dns_udp_sockets(binding: &ListenerBinding) -> Result<Vec<DnsUdpSocket>, BindError> {
+    let bind_udp = |address| {
         DnsUdpSocket::bind(address).map_err(|error| BindError {
             listener: Listener::Dns,
             address,
             error,
         })
     };
-    at.bind.iter().map(|address| take((*address, at.port).into())).collect()
+    binding
+        .bind
+        .iter()
+        .map(|address| bind_udp((*address, binding.port).into()))
+        .collect()
 }
 
 fn socket(address: SocketAddr) -> io::Result<TcpSocket> {
@@ -95,12 +99,12 @@ fn socket(address: SocketAddr) -> io::Result<TcpSocket> {
     // Connections inherit these options. Without keepalive, a vanished client would keep holding its resources, such as a
     // maildrop lock.
     setsockopt(&socket, sockopt::KeepAlive, &true)?;
-    setsockopt(&socket, sockopt::TcpKeepIdle, &seconds(KEEPALIVE_AFTER))?;
-    setsockopt(&socket, sockopt::TcpKeepInterval, &seconds(KEEPALIVE_EVERY))?;
+    setsockopt(&socket, sockopt::TcpKeepIdle, &seconds(KEEPALIVE_IDLE_TIME))?;
+    setsockopt(&socket, sockopt::TcpKeepInterval, &seconds(KEEPALIVE_INTERVAL))?;
     setsockopt(&socket, sockopt::TcpKeepCount, &KEEPALIVE_PROBES)?;
     // Keepalive does not detect a client that vanishes with data in flight: the kernel would retransmit for 15 minutes.
-    let gone_after = KEEPALIVE_AFTER + KEEPALIVE_EVERY * KEEPALIVE_PROBES;
-    setsockopt(&socket, sockopt::TcpUserTimeout, &(seconds(gone_after) * 1_000))?;
+    let user_timeout = KEEPALIVE_IDLE_TIME + KEEPALIVE_INTERVAL * KEEPALIVE_PROBES;
+    setsockopt(&socket, sockopt::TcpUserTimeout, &(seconds(user_timeout) * 1_000))?;
     Ok(socket)
 }
 
@@ -118,7 +122,7 @@ mod tests {
     async fn port_in_use_error_names_the_listener() {
         let other = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let address = other.local_addr().unwrap();
-        let error = Bound::bind(Listener::Imap, address).and_then(|bound| bound.listen().map(drop));
+        let error = BoundPort::bind(Listener::Imap, address).and_then(|bound| bound.listen().map(drop));
         let text = error.unwrap_err().to_string();
         assert!(text.starts_with(&format!("take the imap port {address}: ")), "{text}");
         assert!(text.contains("another port"), "{text}");
@@ -126,15 +130,15 @@ mod tests {
 
     #[tokio::test]
     async fn bound_port_accepts_no_connections_before_listen() {
-        let bound = Bound::bind(Listener::Imap, "127.0.0.1:0".parse().unwrap()).unwrap();
+        let bound = BoundPort::bind(Listener::Imap, "127.0.0.1:0".parse().unwrap()).unwrap();
         let address = bound.socket.local_addr().unwrap();
         assert!(tokio::net::TcpStream::connect(address).await.is_err());
-        let open = bound.listen().unwrap();
+        let listening = bound.listen().unwrap();
         let _client = tokio::net::TcpStream::connect(address).await.unwrap();
-        let (taken, _) = open.accept().await.unwrap();
-        assert!(getsockopt(&taken, sockopt::KeepAlive).unwrap());
-        let idle = getsockopt(&taken, sockopt::TcpKeepIdle).unwrap();
-        assert_eq!(idle, seconds(KEEPALIVE_AFTER));
-        assert_eq!(getsockopt(&taken, sockopt::TcpUserTimeout).unwrap(), 180_000);
+        let (accepted, _) = listening.accept().await.unwrap();
+        assert!(getsockopt(&accepted, sockopt::KeepAlive).unwrap());
+        let idle = getsockopt(&accepted, sockopt::TcpKeepIdle).unwrap();
+        assert_eq!(idle, seconds(KEEPALIVE_IDLE_TIME));
+        assert_eq!(getsockopt(&accepted, sockopt::TcpUserTimeout).unwrap(), 180_000);
     }
 }

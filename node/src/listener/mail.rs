@@ -10,10 +10,10 @@ use mail_session::SessionContext;
 use net::accept::{Acceptor, Stream};
 use net::admission::{Admission, Ticket};
 use net::connection::Connection;
-use net::limits::HANDSHAKE_WITHIN;
+use net::limits::HANDSHAKE_TIMEOUT;
 use net::peer::Peer;
 use net::proxy::{self, ProxyError};
-use net::refusals::Refused;
+use net::refusals::RefusalKind;
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
 
@@ -42,7 +42,7 @@ struct Port {
 impl Port {
     /// Rejects a connection. Sends `line` as the reason, unless the port uses implicit TLS.
     fn reject_with(self, stream: Stream, line: &str) {
-        stream.reject_with(if self.service.is_secure { "" } else { line });
+        stream.reject_with(if self.service.is_implicit_tls { "" } else { line });
     }
 }
 
@@ -51,23 +51,29 @@ impl MailPorts {
     pub(crate) async fn run(self: Arc<Self>, service: MailService, mut acceptor: Acceptor) {
         let name = acceptor.name();
         let port = Port { name, service };
-        for refused in [
+        for counter_name in [
             "holdfast_connections_refused_total",
             "holdfast_proxy_headers_refused_total",
         ] {
-            metrics::counter!(refused, "listener" => name).increment(0);
+            metrics::counter!(counter_name, "listener" => name).increment(0);
         }
         while let Some((stream, peer)) = acceptor.next().await {
             if self.is_balancer(peer) {
                 match self.admission.admit_unassigned() {
-                    Some(ticket) => drop(self.sessions.spawn(self.clone().proxied(port, stream, peer, ticket))),
+                    Some(ticket) => drop(
+                        self.sessions
+                            .spawn(self.clone().serve_proxied(port, stream, peer, ticket)),
+                    ),
                     None => self.refuse_at_limit(port, stream, peer),
                 }
             } else if !self.is_allowed(service, peer) {
                 stream.reject_with(NETWORK_NOT_ALLOWED_REPLY);
             } else {
                 match self.admission.admit(peer) {
-                    Some(ticket) => drop(self.sessions.spawn(self.clone().session(port, stream, peer, ticket))),
+                    Some(ticket) => drop(
+                        self.sessions
+                            .spawn(self.clone().serve_session(port, stream, peer, ticket)),
+                    ),
                     None => self.refuse_at_limit(port, stream, peer),
                 }
             }
@@ -76,7 +82,7 @@ impl MailPorts {
 
     fn refuse_at_limit(&self, port: Port, stream: Stream, peer: Peer) {
         metrics::counter!("holdfast_connections_refused_total", "listener" => port.name).increment(1);
-        if let Some(untold) = self.context.refusals.count(Refused::Connection, peer.ip()) {
+        if let Some(untold) = self.context.refusals.count(RefusalKind::Connection, peer.ip()) {
             tracing::warn!(client = %peer.ip(), listener = port.name, untold, "no room for a connection");
         }
         port.reject_with(stream, port.service.busy_reply());
@@ -95,14 +101,14 @@ impl MailPorts {
 
     /// Handles a connection from a load balancer. After the PROXY header, the connection is counted for the client that the
     /// header names.
-    async fn proxied(self: Arc<Self>, port: Port, mut stream: Stream, balancer: Peer, ticket: Ticket) {
-        let found = match &mut stream {
+    async fn serve_proxied(self: Arc<Self>, port: Port, mut stream: Stream, balancer: Peer, ticket: Ticket) {
+        let client_address = match &mut stream {
             Stream::Tcp(stream) => proxy::read_client_address(stream, balancer.ip()).await,
             Stream::Unix(_) => Ok(balancer.ip()),
         };
-        let client = match found {
+        let client = match client_address {
             Ok(client) => Peer::Ip(client),
-            Err(ProxyError::Nothing) => return,
+            Err(ProxyError::ClosedWithoutHeader) => return,
             Err(error) => {
                 metrics::counter!("holdfast_proxy_headers_refused_total", "listener" => port.name).increment(1);
                 tracing::warn!(listener = port.name, balancer = %balancer.ip(), %error, "rejected a connection: invalid PROXY header");
@@ -115,32 +121,32 @@ impl MailPorts {
         if !ticket.try_assign_client(client) {
             return self.refuse_at_limit(port, stream, client);
         }
-        Box::pin(self.session(port, stream, client, ticket)).await;
+        Box::pin(self.serve_session(port, stream, client, ticket)).await;
     }
 
-    async fn session(self: Arc<Self>, port: Port, stream: Stream, peer: Peer, ticket: Ticket) {
+    async fn serve_session(self: Arc<Self>, port: Port, stream: Stream, peer: Peer, ticket: Ticket) {
         let Port {
             name: listener,
             service,
         } = port;
         metrics::counter!("holdfast_connections_total", "listener" => listener).increment(1);
-        let open = metrics::gauge!("holdfast_connections", "listener" => listener);
-        open.increment(1.0);
-        let _closed = OnDrop(move || open.decrement(1.0));
+        let open_connections = metrics::gauge!("holdfast_connections", "listener" => listener);
+        open_connections.increment(1.0);
+        let _gauge_guard = OnDrop(move || open_connections.decrement(1.0));
         if service.is_network_restricted() {
             ticket.mark_authenticated();
         }
         let connection = match stream {
             Stream::Unix(stream) => Connection::plain(stream, peer, None),
-            Stream::Tcp(stream) if !service.is_secure => {
+            Stream::Tcp(stream) if !service.is_implicit_tls => {
                 Connection::plain(ticket.guard(stream), peer, Some(self.tls.0.clone()))
             }
             Stream::Tcp(stream) => {
                 // Handshakes need no permit. The CPU-intensive part runs in one step on the thread that reads the ClientHello.
                 // The remainder of a handshake is waiting for the client, which must not block other clients.
                 let stream = ticket.guard(stream);
-                let secured = timeout(HANDSHAKE_WITHIN, Connection::secure(stream, peer, self.tls.0.clone()));
-                match secured.await {
+                let handshake = timeout(HANDSHAKE_TIMEOUT, Connection::secure(stream, peer, self.tls.0.clone()));
+                match handshake.await {
                     Ok(Ok(connection)) => connection,
                     Ok(Err(error)) => return tracing::debug!(listener, %error, "TLS handshake failed"),
                     Err(_) => return tracing::debug!(listener, "TLS handshake timed out"),
@@ -182,7 +188,7 @@ mod tests {
     use super::*;
 
     /// A script that delivers a message to an existing recipient, and expects a refusal for an unknown one.
-    const DELIVER: &str = r#"
+    const DELIVER_SCRIPT: &str = r#"
 import smtplib, sys
 with smtplib.LMTP(sys.argv[1]) as client:
     message = b"Subject: over a socket\r\n\r\nx\r\n"
@@ -190,14 +196,14 @@ with smtplib.LMTP(sys.argv[1]) as client:
     assert list(refused) == ["nobody@demo.test"] and refused["nobody@demo.test"][0] == 550, refused
 "#;
     /// A script that expects a greeting over TLS.
-    const EXPECT_GREETING: &str = r#"
+    const GREETING_SCRIPT: &str = r#"
 import socket, ssl, sys
 context = ssl._create_unverified_context()
 with context.wrap_socket(socket.create_connection(("127.0.0.1", int(sys.argv[1])))) as client:
     assert client.recv(4) == b"* OK"
 "#;
     /// A script that acts as a load balancer on 127.0.0.1 in front of the ports for SMTP, LMTP, IMAP and IMAP over TLS.
-    const BALANCE: &str = r#"
+    const BALANCER_SCRIPT: &str = r#"
 import imaplib, smtplib, socket, ssl, struct, sys
 SMTP_PORT, LMTP_PORT, IMAP_PORT, IMAPS_PORT = map(int, sys.argv[1:])
 CLIENT = "198.51.100.7"
@@ -261,7 +267,7 @@ with connect(SMTP_PORT, named(CLIENT), own="127.0.0.2") as connection:
     assert lines.readline().startswith(b"220 ") and lines.readline().startswith(b"500 ")
 "#;
     /// A script that fills three connection slots, and keeps connecting.
-    const DISPLACE: &str = r#"
+    const DISPLACE_SCRIPT: &str = r#"
 import socket, ssl, sys
 IMAP_PORT, IMAPS_PORT = map(int, sys.argv[1:])
 
@@ -293,13 +299,13 @@ for one in [user] + newcomers:
     }
 
     fn ports_for(node: &TestNode, admission: Admission) -> Arc<MailPorts> {
-        let made = rcgen::generate_simple_self_signed(["mail.demo.test".to_owned()]).expect("makes a certificate");
-        let key = PrivatePkcs8KeyDer::from(made.signing_key.serialize_der());
+        let generated = rcgen::generate_simple_self_signed(["mail.demo.test".to_owned()]).expect("makes a certificate");
+        let key = PrivatePkcs8KeyDer::from(generated.signing_key.serialize_der());
         let tls = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()))
             .with_safe_default_protocol_versions()
             .expect("versions")
             .with_no_client_auth()
-            .with_single_cert(vec![made.cert.der().clone()], key.into())
+            .with_single_cert(vec![generated.cert.der().clone()], key.into())
             .expect("a certificate");
         Arc::new(MailPorts {
             context: node.services.session.clone(),
@@ -317,14 +323,14 @@ for one in [user] + newcomers:
             let socket = TcpListener::bind("127.0.0.1:0").await.expect("a port");
             numbers.push(socket.local_addr().expect("an address").port().to_string());
             let acceptor = Acceptor::tcp(listener.name(), socket, ports.context.stopping.clone());
-            let service = MailService::of(listener).expect("a service");
+            let service = MailService::for_listener(listener).expect("a service");
             tokio::spawn(ports.clone().run(service, acceptor));
         }
         numbers
     }
 
     /// Runs a Python script to completion.
-    async fn python(script: &str, arguments: &[String]) {
+    async fn run_python(script: &str, arguments: &[String]) {
         let mut python = Command::new("python3");
         python.args(["-c", script]).args(arguments).kill_on_drop(true);
         let output = timeout(SCRIPT_TIMEOUT, python.output()).await.expect("ends in time");
@@ -344,12 +350,12 @@ for one in [user] + newcomers:
         let open = BoundUnix::bind(&socket).and_then(BoundUnix::listen).expect("opens");
         let acceptor = Acceptor::unix("lmtp", open, node.services.session.stopping.clone());
         let serving = tokio::spawn(ports(&node).run(MailService::LMTP, acceptor));
-        python(DELIVER, &[path.display().to_string()]).await;
-        let (password, here) = (Secret::new(PASSWORD.to_owned()), IpAddr::from([127, 0, 0, 1]));
+        run_python(DELIVER_SCRIPT, &[path.display().to_string()]).await;
+        let (password, localhost) = (Secret::new(PASSWORD.to_owned()), IpAddr::from([127, 0, 0, 1]));
         let user = node
             .services
             .auth
-            .log_in("user1", &password, here)
+            .log_in("user1", &password, localhost)
             .await
             .expect("lets in");
         let account = node.services.store.account(user.account, user.group);
@@ -369,17 +375,17 @@ for one in [user] + newcomers:
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let port = listener.local_addr().expect("it is bound").port();
         let acceptor = Acceptor::tcp("imaps", listener, node.services.session.stopping.clone());
-        let service = MailService::of(Listener::Imaps).expect("it is for mail");
+        let service = MailService::for_listener(Listener::Imaps).expect("it is for mail");
         let serving = tokio::spawn(ports(&node).run(service, acceptor));
-        let mut silent = Vec::new();
+        let mut stalled_clients = Vec::new();
         for _ in 0..100 {
             let mut client = TcpStream::connect(("127.0.0.1", port)).await.expect("it listens");
             client.write_all(b"\x16\x03\x01").await.expect("it is taken");
-            silent.push(client);
+            stalled_clients.push(client);
         }
-        python(EXPECT_GREETING, &[port.to_string()]).await;
+        run_python(GREETING_SCRIPT, &[port.to_string()]).await;
         // Check that the stalled clients were not simply dropped earlier.
-        for client in &silent {
+        for client in &stalled_clients {
             let read = client.try_read(&mut [0]).map_err(|error| error.kind());
             assert_eq!(read, Err(std::io::ErrorKind::WouldBlock));
         }
@@ -394,7 +400,7 @@ for one in [user] + newcomers:
     async fn full_node_drops_unauthenticated_clients_and_keeps_logged_in() {
         let node = node_with_accounts(1).await;
         let ports = ports_for(&node, Admission::new(AdmissionLimits::total(3)));
-        python(DISPLACE, &open(&ports, &[Listener::Imap, Listener::Imaps]).await).await;
+        run_python(DISPLACE_SCRIPT, &open(&ports, &[Listener::Imap, Listener::Imaps]).await).await;
     }
 
     #[tokio::test]
@@ -414,6 +420,6 @@ for one in [user] + newcomers:
             &[Listener::Smtp, Listener::Lmtp, Listener::Imap, Listener::Imaps],
         )
         .await;
-        python(BALANCE, &numbers).await;
+        run_python(BALANCER_SCRIPT, &numbers).await;
     }
 }

@@ -27,7 +27,7 @@ use net::unix::BoundUnix;
 use rustls::ServerConfig;
 use tokio_util::task::TaskTracker;
 
-use self::bind::Bound;
+use self::bind::BoundPort;
 use self::mail::MailPorts;
 pub(crate) use self::service::MailServers;
 use self::service::MailService;
@@ -48,9 +48,9 @@ impl MailTls {
 
 /// This node's ports (except the one for other nodes) and the LMTP socket, bound but not listening yet.
 pub(crate) struct Listeners {
-    bound: Vec<Bound>,
+    tcp_ports: Vec<BoundPort>,
     /// The UDP ports of the listener `dns`.
-    datagrams: Vec<DnsUdpSocket>,
+    dns_udp_sockets: Vec<DnsUdpSocket>,
     lmtp_socket: Option<BoundUnix>,
 }
 
@@ -62,17 +62,17 @@ impl Listeners {
             .iter()
             .filter(|(listener, _)| listener.uses(Transport::Tcp));
         let mut bound = Vec::new();
-        for (listener, at) in over_tcp {
-            for address in &at.bind {
-                bound.push(Bound::bind(*listener, (*address, at.port).into())?);
+        for (listener, binding) in over_tcp {
+            for address in &binding.bind {
+                bound.push(BoundPort::bind(*listener, (*address, binding.port).into())?);
             }
         }
         Ok(Self {
-            bound,
-            datagrams: node
+            tcp_ports: bound,
+            dns_udp_sockets: node
                 .listeners
                 .get(&Listener::Dns)
-                .map_or(Ok(Vec::new()), bind::datagrams)?,
+                .map_or(Ok(Vec::new()), bind::dns_udp_sockets)?,
             lmtp_socket: node.lmtp_socket.as_ref().map(BoundUnix::bind).transpose()?,
         })
     }
@@ -97,7 +97,7 @@ impl Listeners {
         });
         let web = Arc::new(WebPorts {
             server: web,
-            admission: Admission::new(web::admission_limits(&status.local.config)),
+            admission: Admission::new(web::admission_limits(&status.node.config)),
             balancers: context.settings.proxy_from.clone(),
         });
         let admin = Arc::new(admin);
@@ -107,10 +107,10 @@ impl Listeners {
         let metrics_admission = Admission::new(AdmissionLimits::total(METRICS_CONNECTIONS_MAX));
         let dns_admission =
             Admission::new(AdmissionLimits::total(DNS_CONNECTIONS_MAX).with_client_max(DNS_CONNECTIONS_PER_CLIENT_MAX));
-        for bound in self.bound {
+        for bound in self.tcp_ports {
             let listener = bound.listener;
             let acceptor = Acceptor::tcp(listener.name(), bound.listen()?, stopping.clone());
-            match (listener, MailService::of(listener)) {
+            match (listener, MailService::for_listener(listener)) {
                 (_, Some(service)) => drop(tokio::spawn(mail.clone().run(service, acceptor))),
                 (Listener::Http | Listener::Https, _) => drop(tokio::spawn(web.clone().run(listener, acceptor))),
                 (Listener::Admin, _) => {
@@ -128,7 +128,7 @@ impl Listeners {
                 _ => {}
             }
         }
-        for (port, server) in self.datagrams.into_iter().zip(name_server.iter().cycle()) {
+        for (port, server) in self.dns_udp_sockets.into_iter().zip(name_server.iter().cycle()) {
             drop(tokio::spawn(server.clone().run_udp(port)));
         }
         if let Some(bound) = self.lmtp_socket {

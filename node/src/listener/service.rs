@@ -22,7 +22,7 @@ enum Protocol {
 pub(crate) struct MailService {
     protocol: Protocol,
     /// Whether the port uses implicit TLS.
-    pub(crate) is_secure: bool,
+    pub(crate) is_implicit_tls: bool,
 }
 
 impl MailService {
@@ -31,16 +31,22 @@ impl MailService {
 
     const fn plaintext(protocol: Protocol) -> Self {
         let is_secure = false;
-        Self { protocol, is_secure }
+        Self {
+            protocol,
+            is_implicit_tls: is_secure,
+        }
     }
 
     const fn secure(protocol: Protocol) -> Self {
         let is_secure = true;
-        Self { protocol, is_secure }
+        Self {
+            protocol,
+            is_implicit_tls: is_secure,
+        }
     }
 
     /// Returns the service of a mail listener, or `None` for other listeners.
-    pub(crate) fn of(listener: Listener) -> Option<Self> {
+    pub(crate) fn for_listener(listener: Listener) -> Option<Self> {
         Some(match listener {
             Listener::Smtp => Self::plaintext(Protocol::Smtp(Profile::Smtp)),
             Listener::Lmtp => Self::LMTP,
@@ -81,9 +87,9 @@ impl MailService {
     /// Runs one session until it ends.
     pub(crate) async fn serve(self, connection: Connection, servers: &MailServers) {
         match self.protocol {
-            Protocol::Smtp(profile) => Box::pin(smtp_server::serve(connection, servers.smtp.clone(), profile)).await,
-            Protocol::Imap => Box::pin(imap_server::serve(connection, servers.imap.clone())).await,
-            Protocol::Pop3 => Box::pin(pop3_server::serve(connection, servers.pop3.clone())).await,
+            Protocol::Smtp(profile) => smtp_server::serve(connection, servers.smtp.clone(), profile).await,
+            Protocol::Imap => imap_server::serve(connection, servers.imap.clone()).await,
+            Protocol::Pop3 => pop3_server::serve(connection, servers.pop3.clone()).await,
         }
     }
 }

@@ -9,7 +9,7 @@ use net::peer::Peer;
 use net::proxy::{self, ProxyError};
 use tokio::net::TcpStream;
 use web::WebServer;
-use web::limits::{WEB_CONNECTION_EVERY, WEB_CONNECTIONS_MAX, WEB_CONNECTIONS_PER_CLIENT_MAX};
+use web::limits::{WEB_CONNECTION_INTERVAL, WEB_CONNECTIONS_MAX, WEB_CONNECTIONS_PER_CLIENT_MAX};
 
 /// The state that the HTTP and HTTPS ports share.
 pub(super) struct WebPorts {
@@ -23,18 +23,20 @@ impl WebPorts {
     pub(super) async fn run(self: Arc<Self>, listener: Listener, mut acceptor: Acceptor) {
         while let Some((Stream::Tcp(stream), peer)) = acceptor.next().await {
             match self.admission.admit_unassigned() {
-                Some(ticket) => drop(tokio::spawn(self.clone().connection(listener, stream, peer, ticket))),
+                Some(ticket) => drop(tokio::spawn(
+                    self.clone().serve_connection(listener, stream, peer, ticket),
+                )),
                 None => count("holdfast_connections_refused_total", listener),
             }
         }
     }
 
-    async fn connection(self: Arc<Self>, listener: Listener, mut stream: TcpStream, peer: Peer, ticket: Ticket) {
+    async fn serve_connection(self: Arc<Self>, listener: Listener, mut stream: TcpStream, peer: Peer, ticket: Ticket) {
         let mut client = peer.ip();
         if self.balancers.contains(client) {
             client = match proxy::read_client_address(&mut stream, client).await {
-                Ok(named) => named,
-                Err(ProxyError::Nothing) => return,
+                Ok(client_address) => client_address,
+                Err(ProxyError::ClosedWithoutHeader) => return,
                 Err(error) => {
                     tracing::warn!(listener = listener.name(), balancer = %client, %error, "rejected a connection: invalid PROXY header");
                     return count("holdfast_proxy_headers_refused_total", listener);
@@ -57,7 +59,7 @@ fn count(counter: &'static str, listener: Listener) {
 /// Returns the connection limits of the web ports.
 pub(super) fn admission_limits(config: &ClusterConfig) -> AdmissionLimits {
     AdmissionLimits {
-        client_interval: WEB_CONNECTION_EVERY,
+        client_interval: WEB_CONNECTION_INTERVAL,
         trusted: config.service.trusted_from.clone(),
         ..AdmissionLimits::total(WEB_CONNECTIONS_MAX).with_client_max(WEB_CONNECTIONS_PER_CLIENT_MAX)
     }

@@ -3,16 +3,16 @@
 use cluster_directory::{AddAppPassword, Read, RemoveAppPasswords};
 use node_testing::{PASSWORD, TestServices, node_with_scram};
 
-use super::{PROTOCOLS, Protocol, SaslClient, WRONG, change, record};
+use super::{PROTOCOLS, Protocol, SaslClient, WRONG_CREDENTIALS, change, login_record_of};
 
 /// Creates an app password for `user1`.
 async fn create_app_password(services: &TestServices, name: &str) -> String {
-    let account = record(services, "user1").await.account;
-    let known = services.directory.account(account, Read::Fresh).await.unwrap().unwrap();
-    let (password, credentials) = services.auth.make_app_password(&known).await.unwrap();
+    let account = login_record_of(services, "user1").await.account;
+    let account_record = services.directory.account(account, Read::Fresh).await.unwrap().unwrap();
+    let (password, credentials) = services.auth.make_app_password(&account_record).await.unwrap();
     let command = AddAppPassword {
         account,
-        version: known.credential_version,
+        version: account_record.credential_version,
         name: name.to_owned(),
         credentials,
     };
@@ -27,23 +27,33 @@ async fn app_password_works_with_every_mechanism_for_its_account_only() {
     create_app_password(services, "unused").await;
     let phone = create_app_password(services, "phone").await;
     for protocol in PROTOCOLS {
-        let mut talk = SaslClient::open(protocol, services).await;
-        assert_eq!(talk.plain("user2", &phone).await, talk.denial(WRONG));
-        assert_eq!(talk.plain("user1", &phone).await, "OK");
-        talk.quit().await;
-        let mut talk = SaslClient::open(protocol, services).await;
-        assert_eq!(talk.begin("LOGIN", Some("user1")).await, "+Password:");
-        assert_eq!(talk.respond(&phone).await, "OK");
-        talk.quit().await;
+        let mut session = SaslClient::open(protocol, services).await;
+        assert_eq!(session.plain("user2", &phone).await, session.denial(WRONG_CREDENTIALS));
+        assert_eq!(session.plain("user1", &phone).await, "OK");
+        session.quit().await;
+        let mut session = SaslClient::open(protocol, services).await;
+        assert_eq!(session.begin("LOGIN", Some("user1")).await, "+Password:");
+        assert_eq!(session.respond(&phone).await, "OK");
+        session.quit().await;
         assert_eq!(
             SaslClient::open(protocol, services).await.scram("user1", &phone).await,
             "OK"
         );
     }
     services.auth.wait_for_post_login_writes().await;
-    let all = record(services, "user1").await.app_passwords;
-    assert!(all.iter().map(|app| app.used_ms.is_some()).eq([false, true]));
-    assert!(all[1].credentials.iter().all(|kept| !kept.value.contains(&phone)));
+    let app_passwords = login_record_of(services, "user1").await.app_passwords;
+    assert!(
+        app_passwords
+            .iter()
+            .map(|app| app.last_used_ms.is_some())
+            .eq([false, true])
+    );
+    assert!(
+        app_passwords[1]
+            .credentials
+            .iter()
+            .all(|credential| !credential.value.contains(&phone))
+    );
 }
 
 #[tokio::test]
@@ -54,26 +64,26 @@ async fn revoking_an_app_password_ends_only_its_sessions() {
         create_app_password(services, "phone").await,
         create_app_password(services, "laptop").await,
     );
-    let mut talks = Vec::new();
+    let mut sessions = Vec::new();
     for (password, is_by_scram) in [(&*phone, false), (&phone, true), (&laptop, true), (PASSWORD, false)] {
-        let mut talk = SaslClient::open(Protocol::Imap, services).await;
-        let said = match is_by_scram {
-            true => talk.scram("user1", password).await,
-            false => talk.plain("user1", password).await,
+        let mut session = SaslClient::open(Protocol::Imap, services).await;
+        let reply = match is_by_scram {
+            true => session.scram("user1", password).await,
+            false => session.plain("user1", password).await,
         };
-        assert_eq!(said, "OK");
-        talks.push(talk);
+        assert_eq!(reply, "OK");
+        sessions.push(session);
     }
-    let known = record(services, "user1").await;
-    let (account, id) = (known.account, Some(known.app_passwords[0].id));
+    let login_record = login_record_of(services, "user1").await;
+    let (account, id) = (login_record.account, Some(login_record.app_passwords[0].id));
     change(services, RemoveAppPasswords { account, id }).await;
-    for talk in &mut talks[..2] {
-        talk.client.run("S: * BYE …\nS!").await;
+    for session in &mut sessions[..2] {
+        session.client.run("S: * BYE …\nS!").await;
     }
-    for talk in &mut talks[2..] {
-        assert_eq!(talk.line("a NOOP").await, "OK");
+    for session in &mut sessions[2..] {
+        assert_eq!(session.line("a NOOP").await, "OK");
     }
-    let mut talk = SaslClient::open(Protocol::Imap, services).await;
-    assert_eq!(talk.plain("user1", &phone).await, talk.denial(WRONG));
-    assert_eq!(talk.scram("user1", &phone).await, talk.denial(WRONG));
+    let mut session = SaslClient::open(Protocol::Imap, services).await;
+    assert_eq!(session.plain("user1", &phone).await, session.denial(WRONG_CREDENTIALS));
+    assert_eq!(session.scram("user1", &phone).await, session.denial(WRONG_CREDENTIALS));
 }

@@ -40,9 +40,9 @@ struct SaslClient {
 impl SaslClient {
     /// Connects from a network that may send passwords in cleartext.
     async fn open(protocol: Protocol, services: &TestServices) -> Self {
-        let mut talk = Self::greeted(protocol, services, Peer::Local, None).await;
-        talk.offered().await;
-        talk
+        let mut session = Self::greeted(protocol, services, Peer::Local, None).await;
+        session.offered_mechanisms().await;
+        session
     }
 
     /// Connects from an untrusted network. The client can start TLS.
@@ -65,12 +65,12 @@ impl SaslClient {
     async fn start_tls(mut self, tls: &TestTls) -> (Self, [u8; 32], Vec<u8>) {
         let protocol = self.protocol;
         self.client.ask(protocol.pick(["a STARTTLS", "STLS", "STARTTLS"])).await;
-        let (client, exporter, certificate) = self.client.start_bound_tls(tls).await;
+        let (client, exporter, certificate) = self.client.start_tls_with_bindings(tls).await;
         (Self { protocol, client }, exporter, certificate)
     }
 
     /// Returns the SASL mechanisms that the server lists among its capabilities.
-    async fn offered(&mut self) -> String {
+    async fn offered_mechanisms(&mut self) -> String {
         let mut line = self
             .client
             .ask(self.protocol.pick(["a CAPABILITY", "CAPA", "EHLO a"]))
@@ -101,11 +101,11 @@ impl SaslClient {
     }
 
     async fn line(&mut self, line: &str) -> String {
-        let said = self.client.ask(line).await;
-        match said.strip_prefix(self.protocol.pick(["+ ", "+ ", "334 "])) {
+        let reply = self.client.ask(line).await;
+        match reply.strip_prefix(self.protocol.pick(["+ ", "+ ", "334 "])) {
             Some(challenge) => format!("+{}", String::from_utf8(STANDARD.decode(challenge).unwrap()).unwrap()),
-            None if said.starts_with(self.protocol.pick(["a OK", "+OK", "235 "])) => "OK".to_owned(),
-            None => said,
+            None if reply.starts_with(self.protocol.pick(["a OK", "+OK", "235 "])) => "OK".to_owned(),
+            None => reply,
         }
     }
 
@@ -128,10 +128,12 @@ impl SaslClient {
     /// Runs the exchange up to the server's signature, and asserts that the signature is correct (RFC 5802 section 3).
     async fn prove(&mut self, header: &str, binding: &[u8], name: &str, password: &str) -> Result<(), String> {
         let mechanism = if binding.is_empty() { SCRAM } else { SCRAM_PLUS };
-        let bare = format!("n={name},r=ours");
-        let said = self.begin(mechanism, Some(&format!("{header}{bare}"))).await;
-        let first = said.strip_prefix('+').ok_or_else(|| said.clone())?;
-        let values = Vec::from_iter(first.split(',').map(|attribute| &attribute[2..]));
+        let client_first_bare = format!("n={name},r=ours");
+        let reply = self
+            .begin(mechanism, Some(&format!("{header}{client_first_bare}")))
+            .await;
+        let server_first = reply.strip_prefix('+').ok_or_else(|| reply.clone())?;
+        let values = Vec::from_iter(server_first.split(',').map(|attribute| &attribute[2..]));
         let (salt, rounds, mut salted) = (STANDARD.decode(values[1]).unwrap(), values[2].parse().unwrap(), [0; 32]);
         pbkdf2::derive(
             pbkdf2::PBKDF2_HMAC_SHA256,
@@ -140,16 +142,21 @@ impl SaslClient {
             password.as_bytes(),
             &mut salted,
         );
-        let last = format!(
+        let client_final = format!(
             "c={},r={}",
             STANDARD.encode([header.as_bytes(), binding].concat()),
             values[0]
         );
-        let (message, client_key) = (format!("{bare},{first},{last}"), sign(&salted, "Client Key"));
+        let (message, client_key) = (
+            format!("{client_first_bare},{server_first},{client_final}"),
+            sign(&salted, "Client Key"),
+        );
         let mask = sign(digest::digest(&digest::SHA256, &client_key).as_ref(), &message);
         let proof = Vec::from_iter(client_key.iter().zip(mask).map(|(key, mask)| key ^ mask));
-        let said = self.respond(&format!("{last},p={}", STANDARD.encode(proof))).await;
-        let signature = said.strip_prefix("+v=").ok_or_else(|| said.clone())?;
+        let reply = self
+            .respond(&format!("{client_final},p={}", STANDARD.encode(proof)))
+            .await;
+        let signature = reply.strip_prefix("+v=").ok_or_else(|| reply.clone())?;
         assert_eq!(signature, STANDARD.encode(sign(&sign(&salted, "Server Key"), &message)));
         Ok(())
     }
@@ -166,18 +173,22 @@ impl SaslClient {
     }
 }
 
-const WRONG: &str = "name or password is wrong";
+const WRONG_CREDENTIALS: &str = "name or password is wrong";
 
 fn sign(key: &[u8], message: &str) -> Vec<u8> {
     let key = hmac::Key::new(hmac::HMAC_SHA256, key);
     hmac::sign(&key, message.as_bytes()).as_ref().to_vec()
 }
 
-async fn record(services: &TestServices, name: &str) -> LoginRecord {
+async fn login_record_of(services: &TestServices, name: &str) -> LoginRecord {
     let record = services.directory.login_record(name, Read::Fresh).await;
     record.expect("the directory responds").expect("an account")
 }
 
 async fn change(services: &TestServices, command: impl Into<DirectoryCommand>) {
-    services.directory.change(command).await.expect("the change is accepted");
+    services
+        .directory
+        .change(command)
+        .await
+        .expect("the change is accepted");
 }

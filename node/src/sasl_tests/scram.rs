@@ -13,15 +13,15 @@ use mail_model::Secret;
 use node_testing::transcript::TestTls;
 use node_testing::{OtherNode, PASSWORD, TestServices, node_with_lists, node_with_scram};
 
-use super::{PROTOCOLS, Protocol, SCRAM, SaslClient, WRONG, change, record};
+use super::{PROTOCOLS, Protocol, SCRAM, SaslClient, WRONG_CREDENTIALS, change, login_record_of};
 
-const UNBOUND: &str = "the channel binding does not fit this connection";
+const BINDING_MISMATCH: &str = "the channel binding does not fit this connection";
 
 async fn set_password(services: &TestServices, name: &str, password: &str, has_keys: bool) {
     let password = Secret::new(password.to_owned());
     let mut credentials = services.auth.make_credentials(&password).await.unwrap();
     credentials.retain(|credential| has_keys || credential.scheme != SCRAM);
-    let account = record(services, name).await.account;
+    let account = login_record_of(services, name).await.account;
     change(services, SetCredentials { account, credentials }).await;
 }
 
@@ -29,30 +29,33 @@ async fn set_password(services: &TestServices, name: &str, password: &str, has_k
 async fn rfc_5802_5_valid_login_works_and_unknown_name_fails_like_bad_password() {
     let node = node_with_scram(2).await;
     for protocol in PROTOCOLS {
-        let mut talk = SaslClient::open(protocol, &node.services).await;
-        assert_eq!(talk.scram("user1", "wrong").await, talk.denial(WRONG));
-        assert_eq!(talk.scram("nobody", PASSWORD).await, talk.denial(WRONG));
+        let mut session = SaslClient::open(protocol, &node.services).await;
+        assert_eq!(session.scram("user1", "wrong").await, session.denial(WRONG_CREDENTIALS));
         assert_eq!(
-            talk.scram_with("n,a=user1@demo.test,", &[], "user1", PASSWORD).await,
+            session.scram("nobody", PASSWORD).await,
+            session.denial(WRONG_CREDENTIALS)
+        );
+        assert_eq!(
+            session.scram_with("n,a=user1@demo.test,", &[], "user1", PASSWORD).await,
             "OK"
         );
-        talk.quit().await;
+        session.quit().await;
     }
-    let mut talk = SaslClient::open(Protocol::Imap, &node.services).await;
+    let mut session = SaslClient::open(Protocol::Imap, &node.services).await;
     assert_eq!(
-        talk.scram_with("n,a=user2,", &[], "user1", PASSWORD).await,
-        talk.denial(WRONG)
+        session.scram_with("n,a=user2,", &[], "user1", PASSWORD).await,
+        session.denial(WRONG_CREDENTIALS)
     );
     // RFC 4013 maps the Roman numeral to two letters.
     set_password(&node.services, "user2", "gr\u{fc}n \u{2168}", true).await;
-    assert_eq!(talk.scram("user2", "gr\u{fc}n IX").await, "OK");
+    assert_eq!(session.scram("user2", "gr\u{fc}n IX").await, "OK");
 }
 
 #[tokio::test]
 async fn rfc_5802_7_malformed_or_cancelled_exchange_does_not_authenticate() {
     let node = node_with_scram(1).await;
     for protocol in PROTOCOLS {
-        let mut talk = SaslClient::open(protocol, &node.services).await;
+        let mut session = SaslClient::open(protocol, &node.services).await;
         let malformed = protocol.pick([
             "a NO [AUTHENTICATIONFAILED] ",
             "-ERR the response does not",
@@ -66,15 +69,18 @@ async fn rfc_5802_7_malformed_or_cancelled_exchange_does_not_authenticate() {
             "n,,n=a=b,r=a",
             "n,,n=a,r=",
         ] {
-            assert!(talk.begin(SCRAM, Some(first)).await.starts_with(malformed), "{first}");
+            assert!(
+                session.begin(SCRAM, Some(first)).await.starts_with(malformed),
+                "{first}"
+            );
         }
-        assert_eq!(talk.begin("scram-sha-256", None).await, "+");
-        assert!(talk.respond("n,,n=user1,r=a,x=ignored").await.starts_with("+r=a"));
+        assert_eq!(session.begin("scram-sha-256", None).await, "+");
+        assert!(session.respond("n,,n=user1,r=a,x=ignored").await.starts_with("+r=a"));
         let other_nonce = format!("c=biws,r=a,p={}", STANDARD.encode([0; 32]));
-        assert!(talk.respond(&other_nonce).await.starts_with(malformed));
-        talk.prove("n,,", &[], "user1", PASSWORD).await.unwrap();
-        assert!(talk.line("*").await.ends_with("cancelled"));
-        let refused = talk
+        assert!(session.respond(&other_nonce).await.starts_with(malformed));
+        session.prove("n,,", &[], "user1", PASSWORD).await.unwrap();
+        assert!(session.line("*").await.ends_with("cancelled"));
+        let refused = session
             .line(protocol.pick(["a SELECT INBOX", "STAT", "MAIL FROM:<>"]))
             .await;
         assert!(
@@ -87,49 +93,55 @@ async fn rfc_5802_7_malformed_or_cancelled_exchange_does_not_authenticate() {
 #[tokio::test]
 async fn account_disabled_mid_exchange_is_rejected() {
     let node = node_with_scram(1).await;
-    let mut talk = SaslClient::open(Protocol::Smtp, &node.services).await;
-    talk.prove("n,,", &[], "user1", PASSWORD).await.unwrap();
-    let account = record(&node.services, "user1").await.account;
+    let mut session = SaslClient::open(Protocol::Smtp, &node.services).await;
+    session.prove("n,,", &[], "user1", PASSWORD).await.unwrap();
+    let account = login_record_of(&node.services, "user1").await.account;
     change(&node.services, DisableAccount { account }).await;
-    assert!(talk.respond("").await.contains("disabled"));
-    assert!(talk.scram("user1", PASSWORD).await.contains("disabled"));
+    assert!(session.respond("").await.contains("disabled"));
+    assert!(session.scram("user1", PASSWORD).await.contains("disabled"));
 }
 
 #[tokio::test]
 async fn rfc_9266_2_and_rfc_5802_6_channel_binding_must_match_the_session() {
     let (node, tls) = (node_with_scram(1).await, TestTls::new());
-    let mut talk = SaslClient::open_untrusted(Protocol::Imap, &node.services, &tls).await;
-    assert_eq!(talk.offered().await, "", "i32: nothing in clear");
-    assert!(talk.scram("user1", PASSWORD).await.contains("over TLS only"));
-    let (mut talk, exporter, _) = talk.start_tls(&tls).await;
-    assert_eq!(talk.offered().await, "PLAIN LOGIN SCRAM-SHA-256 SCRAM-SHA-256-PLUS");
+    let mut session = SaslClient::open_untrusted(Protocol::Imap, &node.services, &tls).await;
+    assert_eq!(session.offered_mechanisms().await, "", "i32: nothing in clear");
+    assert!(session.scram("user1", PASSWORD).await.contains("over TLS only"));
+    let (mut session, exporter, _) = session.start_tls(&tls).await;
+    assert_eq!(
+        session.offered_mechanisms().await,
+        "PLAIN LOGIN SCRAM-SHA-256 SCRAM-SHA-256-PLUS"
+    );
     for (header, binding) in [("p=tls-exporter,,", &[7; 32][..]), ("y,,", &[])] {
         assert_eq!(
-            talk.scram_with(header, binding, "user1", PASSWORD).await,
-            talk.denial(UNBOUND)
+            session.scram_with(header, binding, "user1", PASSWORD).await,
+            session.denial(BINDING_MISMATCH)
         );
     }
     assert_eq!(
-        talk.scram_with("p=tls-exporter,,", &exporter, "user1", PASSWORD).await,
+        session
+            .scram_with("p=tls-exporter,,", &exporter, "user1", PASSWORD)
+            .await,
         "OK"
     );
-    talk.quit().await;
+    session.quit().await;
 
-    let talk = SaslClient::open_untrusted(Protocol::Imap, &node.services, &tls).await;
-    let (mut talk, exporter, certificate) = talk.start_tls(&tls).await;
+    let session = SaslClient::open_untrusted(Protocol::Imap, &node.services, &tls).await;
+    let (mut session, exporter, certificate) = session.start_tls(&tls).await;
     for (header, binding) in [
         ("p=tls-unique,,", &exporter[..]),
         ("n,,", &exporter),
         ("p=tls-exporter,,", &[]),
     ] {
         assert_eq!(
-            talk.scram_with(header, binding, "user1", PASSWORD).await,
-            talk.denial(UNBOUND)
+            session.scram_with(header, binding, "user1", PASSWORD).await,
+            session.denial(BINDING_MISMATCH)
         );
     }
     let hash = digest(&SHA256, &certificate);
     assert_eq!(
-        talk.scram_with("p=tls-server-end-point,,", hash.as_ref(), "user1", PASSWORD)
+        session
+            .scram_with("p=tls-server-end-point,,", hash.as_ref(), "user1", PASSWORD)
             .await,
         "OK"
     );
@@ -138,18 +150,18 @@ async fn rfc_9266_2_and_rfc_5802_6_channel_binding_must_match_the_session() {
 #[tokio::test]
 async fn i20_no_binding_is_offered_under_tls_1_2_behind_a_balancer_or_outside_imap() {
     let node = node_with_scram(1).await;
-    let mut behind = OtherNode::of(&node);
-    let session = &mut Arc::get_mut(&mut behind.services).unwrap().session;
+    let mut proxied_node = OtherNode::sharing_groups_with(&node);
+    let session = &mut Arc::get_mut(&mut proxied_node.services).unwrap().session;
     Arc::get_mut(session).unwrap().settings.proxy_from = Networks::loopback();
-    behind
+    proxied_node
         .services
         .auth
-        .refresh_scram_offer(&behind.services.directory, &mut None)
+        .refresh_scram_offer(&proxied_node.services.directory, &mut None)
         .await;
-    let old = TestTls::for_clients_of(&[&rustls::version::TLS12]);
+    let tls_1_2 = TestTls::with_client_versions(&[&rustls::version::TLS12]);
     for (protocol, services, tls) in [
-        (Protocol::Imap, &node.services, old),
-        (Protocol::Imap, &behind.services, TestTls::new()),
+        (Protocol::Imap, &node.services, tls_1_2),
+        (Protocol::Imap, &proxied_node.services, TestTls::new()),
         (Protocol::Smtp, &node.services, TestTls::new()),
         (Protocol::Pop3, &node.services, TestTls::new()),
     ] {
@@ -157,7 +169,7 @@ async fn i20_no_binding_is_offered_under_tls_1_2_behind_a_balancer_or_outside_im
             .await
             .start_tls(&tls)
             .await;
-        assert_eq!(talk.offered().await, "PLAIN LOGIN SCRAM-SHA-256");
+        assert_eq!(talk.offered_mechanisms().await, "PLAIN LOGIN SCRAM-SHA-256");
         assert_eq!(talk.scram_with("y,,", &[], "user1", PASSWORD).await, "OK");
     }
 }
@@ -167,34 +179,34 @@ async fn i20_scram_is_offered_once_logins_give_every_active_account_keys() {
     let node = node_with_scram(2).await;
     let services = &node.services;
     set_password(services, "user2", "pencil", false).await;
-    let (account, mut lacking) = (record(services, "user2").await.account, None);
+    let (account, mut without_keys) = (login_record_of(services, "user2").await.account, None);
     let mut is_offered = async || {
         services
             .auth
-            .refresh_scram_offer(&services.directory, &mut lacking)
+            .refresh_scram_offer(&services.directory, &mut without_keys)
             .await;
         SaslClient::open(Protocol::Pop3, services)
             .await
-            .offered()
+            .offered_mechanisms()
             .await
             .contains(SCRAM)
     };
     assert!(!is_offered().await);
-    let (named, _) = without_scram(&services.directory, None, Read::Fresh).await.unwrap();
-    assert!(named.iter().map(|summary| summary.account).eq([account]));
+    let (accounts, _) = without_scram(&services.directory, None, Read::Fresh).await.unwrap();
+    assert!(accounts.iter().map(|summary| summary.account).eq([account]));
     change(services, DisableAccount { account }).await;
     assert!(is_offered().await);
     change(services, EnableAccount { account }).await;
     assert!(!is_offered().await);
-    let mut talk = SaslClient::open(Protocol::Imap, services).await;
-    assert!(talk.scram("user1", PASSWORD).await.starts_with("a NO [CANNOT]"));
-    let before = record(services, "user2").await.credential_version;
-    assert_eq!(talk.plain("user2", "pencil").await, "OK");
+    let mut session = SaslClient::open(Protocol::Imap, services).await;
+    assert!(session.scram("user1", PASSWORD).await.starts_with("a NO [CANNOT]"));
+    let version_before = login_record_of(services, "user2").await.credential_version;
+    assert_eq!(session.plain("user2", "pencil").await, "OK");
     services.auth.wait_for_post_login_writes().await;
     assert!(is_offered().await);
     assert_eq!(
-        record(services, "user2").await.credential_version,
-        before,
+        login_record_of(services, "user2").await.credential_version,
+        version_before,
         "no session ends"
     );
     assert_eq!(
@@ -205,14 +217,17 @@ async fn i20_scram_is_offered_once_logins_give_every_active_account_keys() {
         "OK"
     );
 
-    let older = node_with_lists(1).await;
-    older
+    let older_node = node_with_lists(1).await;
+    older_node
         .services
         .auth
-        .refresh_scram_offer(&older.services.directory, &mut None)
+        .refresh_scram_offer(&older_node.services.directory, &mut None)
         .await;
     assert_eq!(
-        SaslClient::open(Protocol::Smtp, &older.services).await.offered().await,
+        SaslClient::open(Protocol::Smtp, &older_node.services)
+            .await
+            .offered_mechanisms()
+            .await,
         "PLAIN LOGIN"
     );
 }
@@ -220,7 +235,7 @@ async fn i20_scram_is_offered_once_logins_give_every_active_account_keys() {
 #[tokio::test]
 async fn unknown_name_gets_the_same_salt_at_every_node() {
     let node = node_with_scram(1).await;
-    let other = OtherNode::of(&node);
+    let other = OtherNode::sharing_groups_with(&node);
     other
         .services
         .auth
@@ -229,8 +244,8 @@ async fn unknown_name_gets_the_same_salt_at_every_node() {
     let mut salts = Vec::new();
     for name in ["user1", "nobody", "somebody"] {
         let salt = node.services.auth.salt(name).await.unwrap();
-        let spelled = format!("{}@Demo.test ", name.to_uppercase());
-        assert_eq!(other.services.auth.salt(&spelled).await.unwrap(), salt);
+        let variant_name = format!("{}@Demo.test ", name.to_uppercase());
+        assert_eq!(other.services.auth.salt(&variant_name).await.unwrap(), salt);
         assert_eq!((salt.bytes.len(), salt.iterations.get()), (16, SCRAM_ITERATIONS));
         assert!(!salts.contains(&salt));
         salts.push(salt);
@@ -247,10 +262,10 @@ async fn wrong_proofs_share_the_throttle_and_stale_salt_fails_temporarily() {
         auth_message: number.to_string(),
         client_proof: [0; 32],
     };
-    let old = auth.salt("ann").await.unwrap();
+    let old_salt = auth.salt("ann").await.unwrap();
     cluster.set_password("new").await;
-    let late = auth.log_in_by_scram("ann", proof(old, 0), peer).await;
-    assert!(matches!(late, Err(LoginError::Unavailable(_))));
+    let stale_result = auth.log_in_by_scram("ann", proof(old_salt, 0), peer).await;
+    assert!(matches!(stale_result, Err(LoginError::Unavailable(_))));
     for number in 0..GUESSES_MAX {
         let proof = proof(auth.salt("ann").await.unwrap(), number);
         assert_eq!(auth.log_in_by_scram("ann", proof, peer).await, Err(LoginError::Denied));

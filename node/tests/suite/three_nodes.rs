@@ -23,7 +23,7 @@ use rustls::{ClientConfig, RootCertStore, ServerConfig};
 use shelf::{OpenOutcome, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
 
 const CLUSTER: ClusterId = ClusterId([9; 16]);
-const MAIL: GroupId = GroupId(1);
+const MAIL_GROUP: GroupId = GroupId(1);
 const READY_TIMEOUT: Duration = Duration::from_secs(120);
 
 fn node_id(number: u8) -> NodeId {
@@ -45,7 +45,7 @@ fn groups() -> Vec<GroupPlan> {
         learners: Vec::new(),
         level: Level::FIRST,
     };
-    vec![plan(0), plan(MAIL.0)]
+    vec![plan(0), plan(MAIL_GROUP.0)]
 }
 
 /// The cluster's own CA.
@@ -136,13 +136,13 @@ impl Cluster {
     }
 
     fn shelf_config(&self, number: u8, epoch: u64) -> ShelfConfig {
-        let at = |name: &str| Path::new(self.root.path()).join(format!("n{number}")).join(name);
+        let node_path = |name: &str| Path::new(self.root.path()).join(format!("n{number}")).join(name);
         ShelfConfig {
             name: format!("n{number}-shelf1"),
-            dir: at("shelf1"),
+            dir: node_path("shelf1"),
             cluster: CLUSTER,
             node: node_id(number),
-            state_dir: at("state"),
+            state_dir: node_path("state"),
             siblings: Vec::new(),
             epoch,
             max_level: mail_model::Level::MAX_SUPPORTED,
@@ -193,7 +193,7 @@ impl Cluster {
             replicator.start_replica(store, place(number), app).await.expect("runs");
         }
         replicator.watch_peers();
-        replicator.start_log_retention(limits::LOG_KEEP_BYTES);
+        replicator.start_log_retention(limits::LOG_RETENTION_BYTES);
         replicator.bootstrap().await.expect("founds");
         let client: Arc<dyn GroupClient> = Arc::new(replicator.clone());
         Node {
@@ -205,7 +205,7 @@ impl Cluster {
     }
 
     /// Disconnects a node without notifying the others.
-    async fn cut_off(&self, node: Node) {
+    async fn disconnect(&self, node: Node) {
         node.transport.close(Duration::ZERO).await;
         node.replicator.stop().await;
         drop((node.store, node.replicator, node.transport));
@@ -225,7 +225,7 @@ fn message(number: usize) -> Vec<u8> {
 
 async fn deliver(node: &Node, account: &Account, number: usize) {
     let bytes = message(number);
-    let mut writer = node.store.body_writer([MAIL]);
+    let mut writer = node.store.body_writer([MAIL_GROUP]);
     for chunk in bytes.chunks(10_000) {
         writer.push(chunk).await.expect("takes");
     }
@@ -241,7 +241,7 @@ async fn deliver(node: &Node, account: &Account, number: usize) {
     };
     let recipient = DeliverRecipient {
         account: account.id(),
-        group: MAIL,
+        group: MAIL_GROUP,
         prefix: b"Return-Path: <a@demo.test>\r\n".to_vec(),
         path: String::new(),
         has_free_quota: true,
@@ -254,66 +254,70 @@ async fn deliver(node: &Node, account: &Account, number: usize) {
 
 /// Returns every message of the INBOX, as read through `node`.
 async fn read_all(node: &Node, account: AccountId) -> Vec<Vec<u8>> {
-    let account = node.store.account(account, MAIL);
+    let account = node.store.account(account, MAIL_GROUP);
     let view = account
         .select(MailboxName::inbox(), SelectMode::ReadOnly)
         .await
         .expect("selects");
     let uids: Vec<_> = view.entries().iter().map(|entry| entry.uid).collect();
     assert!(uids.is_sorted_by(|one, next| one < next), "UIDs ascend");
-    let mut found = Vec::new();
-    let mut left = &uids[..];
-    while !left.is_empty() {
-        let (details, _) = account.details(view.mailbox(), left, false).await.expect("reads");
-        left = &left[details.len()..];
+    let mut messages = Vec::new();
+    let mut remaining = &uids[..];
+    while !remaining.is_empty() {
+        let (details, _) = account.details(view.mailbox(), remaining, false).await.expect("reads");
+        remaining = &remaining[details.len()..];
         for detail in &details {
             let mut reader = account.read(detail, 0..u64::MAX);
             let mut bytes = Vec::new();
             while let Some(chunk) = reader.next().await.expect("reads") {
                 bytes.extend_from_slice(&chunk);
             }
-            found.push(bytes);
+            messages.push(bytes);
         }
     }
     let report = account.check().await.expect("checks");
     assert!(report.findings.is_empty(), "{report:?}");
-    found
+    messages
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn mail_is_readable_at_another_node_while_a_third_restarts() {
     let cluster = Cluster::new();
-    let (one, two, three) = (
+    let (node1, node2, node3) = (
         cluster.start(1, 1).await,
         cluster.start(2, 1).await,
         cluster.start(3, 1).await,
     );
-    one.replicator.read_index(MAIL, READY_TIMEOUT).await.expect("leads");
-    let account = one.store.account(AccountId(1), MAIL);
+    node1
+        .replicator
+        .read_index(MAIL_GROUP, READY_TIMEOUT)
+        .await
+        .expect("leads");
+    let account = node1.store.account(AccountId(1), MAIL_GROUP);
     account.ensure(None).await.expect("makes");
     for number in 0..10 {
-        deliver(&one, &account, number).await;
+        deliver(&node1, &account, number).await;
     }
-    cluster.cut_off(three).await;
+    cluster.disconnect(node3).await;
     for number in 10..20 {
-        deliver(&one, &account, number).await;
+        deliver(&node1, &account, number).await;
     }
-    let three = cluster.start(3, 2).await;
+    let node3 = cluster.start(3, 2).await;
     for number in 20..30 {
-        deliver(&one, &account, number).await;
+        deliver(&node1, &account, number).await;
     }
     let sent: Vec<_> = (0..30)
         .map(|number| [&b"Return-Path: <a@demo.test>\r\n"[..], &message(number)].concat())
         .collect();
     assert!(
-        read_all(&two, account.id()).await == sent,
+        read_all(&node2, account.id()).await == sent,
         "each once, in order, byte for byte"
     );
     assert!(
-        read_all(&three, account.id()).await == sent,
+        read_all(&node3, account.id()).await == sent,
         "the one that came back has them too"
     );
-    for node in [one, two, three] {
-        cluster.cut_off(node).await;
+    for node in [node1, node2, node3] {
+        cluster.disconnect(node).await;
     }
 }

@@ -175,7 +175,7 @@ const MODULE_RESTRICTIONS: &[(&str, &[&str])] = &[
 ];
 
 /// Crates that do no I/O and have no clock.
-const PURE: &[&str] = &[
+const PURE_CRATES: &[&str] = &[
     "mail-model",
     "mail-message",
     "line-wire",
@@ -186,7 +186,7 @@ const PURE: &[&str] = &[
     "placement",
     "cluster-config",
 ];
-const IMPURE: &[&str] = &["tokio", "tokio-rustls", "tokio-util", "futures", "axum", "nix", "rand"];
+const IMPURE_DEPENDENCIES: &[&str] = &["tokio", "tokio-rustls", "tokio-util", "futures", "axum", "nix", "rand"];
 
 /// Dependencies of which a second version would mean a second C build or incompatible types.
 const SINGLE_VERSION: &[&str] = &[
@@ -218,8 +218,8 @@ const BANNED: &[&str] = &[
 /// The maximum number of lines of a file above its unit tests.
 const PRODUCTION_LINES_MAX: usize = 800;
 /// The size limit of ARCHITECTURE.md: two screens of 130 columns and 50 lines.
-const MAP_COLUMNS: usize = 130;
-const MAP_LINES_MAX: usize = 100;
+const ARCHITECTURE_COLUMNS: usize = 130;
+const ARCHITECTURE_LINES_MAX: usize = 100;
 
 fn root() -> PathBuf {
     let node = Path::new(env!("CARGO_MANIFEST_DIR"));
@@ -262,7 +262,7 @@ fn members() -> Vec<Member> {
 }
 
 /// Returns (name, version, licence) of every package that is built, including those for tests and build scripts.
-fn built() -> BTreeSet<(String, String, String)> {
+fn built_packages() -> BTreeSet<(String, String, String)> {
     let tree = [
         "tree",
         "--workspace",
@@ -288,8 +288,8 @@ fn built() -> BTreeSet<(String, String, String)> {
 
 /// All files below the project root, except tool output.
 fn files() -> Vec<PathBuf> {
-    let (mut files, mut left) = (Vec::new(), vec![root()]);
-    while let Some(dir) = left.pop() {
+    let (mut files, mut pending_dirs) = (Vec::new(), vec![root()]);
+    while let Some(dir) = pending_dirs.pop() {
         for entry in fs::read_dir(dir).unwrap() {
             let path = entry.unwrap().path();
             let name = path.file_name().unwrap().to_string_lossy().into_owned();
@@ -299,7 +299,7 @@ fn files() -> Vec<PathBuf> {
             }
             if path.is_dir() {
                 if name != "target" {
-                    left.push(path);
+                    pending_dirs.push(path);
                 }
             } else if !name.ends_with(".swp") && name != "rocksdb.toml" {
                 files.push(path);
@@ -331,20 +331,23 @@ pub(crate) fn assert_no_findings(rule: &str, findings: Vec<String>) {
 #[test]
 fn crate_dependencies_follow_the_layering() {
     let members = members();
-    let ours: BTreeSet<&String> = members.iter().map(|member| &member.name).collect();
+    let workspace_crates: BTreeSet<&String> = members.iter().map(|member| &member.name).collect();
     let mut findings = Vec::new();
     for (name, _) in CRATE_DEPENDENCIES {
-        assert!(ours.contains(&(*name).to_owned()), "there is no crate {name}");
+        assert!(
+            workspace_crates.contains(&(*name).to_owned()),
+            "there is no crate {name}"
+        );
     }
     for member in &members {
-        let Some((_, may)) = CRATE_DEPENDENCIES.iter().find(|(name, _)| *name == member.name) else {
+        let Some((_, allowed)) = CRATE_DEPENDENCIES.iter().find(|(name, _)| *name == member.name) else {
             continue;
         };
-        let named = member
+        let forbidden = member
             .uses
             .iter()
-            .filter(|name| ours.contains(name) && !may.contains(&name.as_str()));
-        findings.extend(named.map(|name| format!("{} -> {name}", member.name)));
+            .filter(|name| workspace_crates.contains(name) && !allowed.contains(&name.as_str()));
+        findings.extend(forbidden.map(|name| format!("{} -> {name}", member.name)));
     }
     assert_no_findings("these crates name what they must not know", findings);
 }
@@ -357,12 +360,12 @@ fn service_dependencies_follow_the_layering() {
     let mut findings = Vec::new();
     for member in members.iter().filter(|member| is_service(&member.name)) {
         let listed = SERVICE_DEPENDENCIES.iter().find(|(name, _)| *name == member.name);
-        let (_, may) = listed.unwrap_or_else(|| panic!("SERVICE_DEPENDENCIES lacks {}", member.name));
-        let named = member
+        let (_, allowed) = listed.unwrap_or_else(|| panic!("SERVICE_DEPENDENCIES lacks {}", member.name));
+        let forbidden = member
             .uses
             .iter()
-            .filter(|name| is_guarded(name) && !may.contains(&name.as_str()));
-        findings.extend(named.map(|name| format!("{} -> {name}", member.name)));
+            .filter(|name| is_guarded(name) && !allowed.contains(&name.as_str()));
+        findings.extend(forbidden.map(|name| format!("{} -> {name}", member.name)));
     }
     assert_no_findings("these services name what they must not know", findings);
     let smtp = members.iter().find(|member| member.name == "smtp-server").unwrap();
@@ -374,10 +377,10 @@ fn service_dependencies_follow_the_layering() {
 
 #[test]
 fn module_dependencies_follow_the_layering() {
-    for (room, names) in MODULE_RESTRICTIONS {
-        let of_room = |(path, _): &(String, String)| path.starts_with(room) && !path.contains("tests");
-        let files: Vec<_> = sources().filter(of_room).collect();
-        assert!(!files.is_empty(), "there is no room {room}");
+    for (module_path, names) in MODULE_RESTRICTIONS {
+        let is_in_module = |(path, _): &(String, String)| path.starts_with(module_path) && !path.contains("tests");
+        let files: Vec<_> = sources().filter(is_in_module).collect();
+        assert!(!files.is_empty(), "there is no room {module_path}");
         let names: Vec<_> = names.iter().map(|name| (*name).to_owned()).collect();
         assert_no_findings(
             "these lines name what their room must not know",
@@ -399,8 +402,10 @@ fn reserved_dependencies_are_used_only_by_their_crates() {
                 ));
             }
         }
-        if PURE.contains(&member.name.as_str()) {
-            let impure = IMPURE.iter().filter(|dependency| member.uses.contains(**dependency));
+        if PURE_CRATES.contains(&member.name.as_str()) {
+            let impure = IMPURE_DEPENDENCIES
+                .iter()
+                .filter(|dependency| member.uses.contains(**dependency));
             findings.extend(impure.map(|dependency| format!("{} does no I/O, but uses {dependency}", member.name)));
         }
     }
@@ -432,12 +437,14 @@ fn every_dependency_has_an_allowed_licence() {
     let (list, _) = list.split_once(']').unwrap();
     let allowed: BTreeSet<&str> = list.split('"').skip(1).step_by(2).collect();
     assert!(allowed.contains("MIT") && !allowed.contains("GPL-3.0-only"));
-    let unfit = built()
+    let disallowed = built_packages()
         .into_iter()
         .filter(|(_, _, licence)| !satisfies_licence(licence, &allowed));
     assert_no_findings(
         "licences that deny.toml does not allow",
-        unfit.map(|(name, _, licence)| format!("{name}: {licence}")).collect(),
+        disallowed
+            .map(|(name, _, licence)| format!("{name}: {licence}"))
+            .collect(),
     );
 }
 
@@ -445,39 +452,39 @@ fn every_dependency_has_an_allowed_licence() {
 fn satisfies_licence(expression: &str, allowed: &BTreeSet<&str>) -> bool {
     let spaced = expression.replace('/', " OR ").replace('(', " ( ").replace(')', " ) ");
     let words: Vec<&str> = spaced.split_whitespace().collect();
-    let mut at = 0;
-    any_of(&words, &mut at, allowed) == Some(true) && at == words.len()
+    let mut position = 0;
+    any_of(&words, &mut position, allowed) == Some(true) && position == words.len()
 }
 
-fn any_of(words: &[&str], at: &mut usize, allowed: &BTreeSet<&str>) -> Option<bool> {
-    let mut met = all_of(words, at, allowed)?;
-    while words.get(*at) == Some(&"OR") {
-        *at += 1;
-        met |= all_of(words, at, allowed)?;
+fn any_of(words: &[&str], position: &mut usize, allowed: &BTreeSet<&str>) -> Option<bool> {
+    let mut is_satisfied = all_of(words, position, allowed)?;
+    while words.get(*position) == Some(&"OR") {
+        *position += 1;
+        is_satisfied |= all_of(words, position, allowed)?;
     }
-    Some(met)
+    Some(is_satisfied)
 }
 
-fn all_of(words: &[&str], at: &mut usize, allowed: &BTreeSet<&str>) -> Option<bool> {
-    let mut met = one(words, at, allowed)?;
-    while words.get(*at) == Some(&"AND") {
-        *at += 1;
-        met &= one(words, at, allowed)?;
+fn all_of(words: &[&str], position: &mut usize, allowed: &BTreeSet<&str>) -> Option<bool> {
+    let mut is_satisfied = single_term(words, position, allowed)?;
+    while words.get(*position) == Some(&"AND") {
+        *position += 1;
+        is_satisfied &= single_term(words, position, allowed)?;
     }
-    Some(met)
+    Some(is_satisfied)
 }
 
-fn one(words: &[&str], at: &mut usize, allowed: &BTreeSet<&str>) -> Option<bool> {
-    let word = *words.get(*at)?;
-    *at += 1;
+fn single_term(words: &[&str], position: &mut usize, allowed: &BTreeSet<&str>) -> Option<bool> {
+    let word = *words.get(*position)?;
+    *position += 1;
     if word == "(" {
-        let met = any_of(words, at, allowed)?;
-        *at += 1;
-        return (words.get(*at - 1) == Some(&")")).then_some(met);
+        let is_satisfied = any_of(words, position, allowed)?;
+        *position += 1;
+        return (words.get(*position - 1) == Some(&")")).then_some(is_satisfied);
     }
-    if words.get(*at) == Some(&"WITH") {
-        let exception = words.get(*at + 1)?;
-        *at += 2;
+    if words.get(*position) == Some(&"WITH") {
+        let exception = words.get(*position + 1)?;
+        *position += 2;
         return Some(allowed.contains(format!("{word} WITH {exception}").as_str()));
     }
     Some(allowed.contains(word))
@@ -486,7 +493,7 @@ fn one(words: &[&str], at: &mut usize, allowed: &BTreeSet<&str>) -> Option<bool>
 #[test]
 fn spdx_expressions_are_evaluated_correctly() {
     let allowed = BTreeSet::from(["MIT", "ISC", "Apache-2.0 WITH LLVM-exception"]);
-    for fit in [
+    for accepted in [
         "MIT",
         "GPL/MIT",
         "GPL OR MIT",
@@ -494,9 +501,9 @@ fn spdx_expressions_are_evaluated_correctly() {
         "(GPL OR MIT) AND ISC",
         "Apache-2.0 WITH LLVM-exception OR GPL",
     ] {
-        assert!(satisfies_licence(fit, &allowed), "{fit}");
+        assert!(satisfies_licence(accepted, &allowed), "{accepted}");
     }
-    for unfit in [
+    for rejected in [
         "",
         "GPL",
         "MIT AND GPL",
@@ -507,24 +514,24 @@ fn spdx_expressions_are_evaluated_correctly() {
         "(MIT ISC",
         "MIT MIT",
     ] {
-        assert!(!satisfies_licence(unfit, &allowed), "{unfit}");
+        assert!(!satisfies_licence(rejected, &allowed), "{rejected}");
     }
 }
 
 #[test]
 fn no_duplicate_versions_or_banned_dependencies() {
     let mut versions: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    for (name, version, _) in built() {
+    for (name, version, _) in built_packages() {
         versions.entry(name).or_default().insert(version);
     }
     assert!(versions.contains_key("rustls") && versions.contains_key("rocksdb"));
-    let many = SINGLE_VERSION.iter().filter_map(|name| {
+    let duplicated = SINGLE_VERSION.iter().filter_map(|name| {
         versions
             .get(*name)
             .filter(|found| found.len() > 1)
             .map(|found| (name, found))
     });
-    let mut findings: Vec<String> = many.map(|(name, found)| format!("{name} in {found:?}")).collect();
+    let mut findings: Vec<String> = duplicated.map(|(name, found)| format!("{name} in {found:?}")).collect();
     findings.extend(
         BANNED
             .iter()
@@ -532,8 +539,8 @@ fn no_duplicate_versions_or_banned_dependencies() {
             .map(|name| format!("{name} is banned")),
     );
     let deny = fs::read_to_string(root().join("deny.toml")).unwrap();
-    let unsaid = BANNED.iter().filter(|name| !deny.contains(&format!("\"{name}\"")));
-    findings.extend(unsaid.map(|name| format!("deny.toml does not ban {name}")));
+    let missing_from_deny = BANNED.iter().filter(|name| !deny.contains(&format!("\"{name}\"")));
+    findings.extend(missing_from_deny.map(|name| format!("deny.toml does not ban {name}")));
     assert_no_findings("dependencies", findings);
 }
 
@@ -546,36 +553,36 @@ fn limits_of(text: &str) -> (BTreeSet<&str>, BTreeSet<&str>) {
     let (names, _) = names.split_once(");").unwrap_or_default();
     // The title of the table may itself contain a colon.
     let names = names.rsplit_once(':').map_or(names, |(_, names)| names);
-    let named = names.split(',').map(str::trim).filter(|name| !name.is_empty());
-    (declared.filter(|name| !name.contains(' ')).collect(), named.collect())
+    let listed = names.split(',').filter_map(|entry| entry.split_whitespace().next());
+    (declared.filter(|name| !name.contains(' ')).collect(), listed.collect())
 }
 
 #[test]
 fn every_limit_is_shown_to_the_administrator() {
-    let all = node::every_limit();
+    let limits = node::every_limit();
     let mut findings = Vec::new();
     let mut files = 0;
     for (path, text) in sources() {
-        let is_of_tests =
+        let is_test_file =
             ["benches/", "chaos-tests/"].iter().any(|dir| path.starts_with(dir)) || path.contains("tests/");
-        if !path.ends_with("limits.rs") || is_of_tests {
+        if !path.ends_with("limits.rs") || is_test_file {
             continue;
         }
         files += 1;
-        let (declared, named) = limits_of(&text);
-        let missing = declared.symmetric_difference(&named);
+        let (declared, listed) = limits_of(&text);
+        let missing = declared.symmetric_difference(&listed);
         findings
             .extend(missing.map(|name| format!("{path}: {name} stands above or in limits_table!, and not in both")));
         // The tool lists its own limits, because the node does not depend on it.
-        let shown = |name: &str| all.iter().any(|limit| limit.name.split('.').next() == Some(name));
+        let is_shown = |name: &str| limits.iter().any(|limit| limit.constant == name);
         let unshown = declared
             .iter()
-            .filter(|name| path != "cli/src/limits.rs" && !shown(name));
+            .filter(|name| path != "cli/src/limits.rs" && !is_shown(name));
         findings.extend(unshown.map(|name| format!("{path}: every_limit of the node does not show {name}")));
     }
     assert!(files >= 16, "{files} files");
-    let silent = all.iter().filter(|limit| limit.protects.is_empty());
-    findings.extend(silent.map(|limit| format!("{} {}: nothing says what it is for", limit.part, limit.name)));
+    let undocumented = limits.iter().filter(|limit| limit.protects.is_empty());
+    findings.extend(undocumented.map(|limit| format!("{} {}: nothing says what it is for", limit.part, limit.name)));
     assert_no_findings("bounds that no administrator sees", findings);
 }
 
@@ -583,44 +590,67 @@ fn every_limit_is_shown_to_the_administrator() {
 fn limit_missing_from_its_table_is_detected() {
     let text = "pub const A: u8 = 1;\npub(crate) const B: u8 = 2;\nconst C: u8 = 3;\npub const fn d() {}\n\
                 mail_model::limits_table!(\"x: y\": A,\n    E);\n";
-    let (declared, named) = limits_of(text);
+    let (declared, listed) = limits_of(text);
     assert_eq!(
-        (declared, named),
+        (declared, listed),
         (BTreeSet::from(["A", "B"]), BTreeSet::from(["A", "E"]))
     );
 }
 
 /// Words that mark a constant's name as a limit.
 const LIMIT_WORDS: &[&str] = &[
-    "AFTER", "BYTES", "EVERY", "KEPT", "MAX", "MIN", "ONCE", "PER", "ROWS", "TRIED", "WITHIN",
+    "AFTER",
+    "BYTES",
+    "CONCURRENCY",
+    "DELAY",
+    "EVERY",
+    "INTERVAL",
+    "KEPT",
+    "MAX",
+    "MIN",
+    "ONCE",
+    "PER",
+    "ROWS",
+    "TIMEOUT",
+    "TRIED",
+    "TTL",
+    "WITHIN",
 ];
 /// Constants that are named like limits but are fixed by formats, units or other constants.
 const NOT_LIMITS: &[(&str, &[&str])] = &[
-    ("cli/src/bootstrap/pki.rs", &["BACKDATED", "DAY"]),
+    ("cli/src/bootstrap/mod.rs", &["SHOWN_PATHS_MAX"]),
+    ("cli/src/bootstrap/pki.rs", &["BACKDATE_PERIOD", "DAY"]),
     ("cli/src/bootstrap/recovery.rs", &["KEY_BYTES"]),
     ("node/crates/backup-archive/src/base.rs", &["LIST_ENTRY_BYTES"]),
+    ("node/crates/backup-archive/src/frame.rs", &["HASH_BYTES"]),
+    (
+        "node/crates/backup-archive/src/key.rs",
+        &["P256_POINT_BYTES", "X25519_POINT_BYTES"],
+    ),
     ("node/crates/backup-archive/src/pack.rs", &["TABLE_ROW_BYTES"]),
     ("node/crates/imap-wire/src/syntax/date.rs", &["SECONDS_PER_DAY"]),
-    ("node/crates/mail-model/src/calendar.rs", &["SECONDS_PER_DAY"]),
     ("node/crates/mail-message/src/reader.rs", &["DEFAULT_TYPE_BYTES"]),
     ("node/crates/mail-message/src/write/trace.rs", &["FOLD_BYTES"]),
+    ("node/crates/mail-model/src/calendar.rs", &["SECONDS_PER_DAY"]),
     (
         "node/crates/mailstore/src/front/saved_views.rs",
-        &["HASH_BYTES", "HEAD_BYTES"],
+        &["HASH_BYTES", "HEADER_BYTES"],
     ),
     ("node/crates/mailstore/src/query/hot_page.rs", &["PACKED_ROW_BYTES"]),
     (
         "node/crates/mailstore/src/record/message.rs",
         &["HOT_ROW_BYTES_MAX", "HOT_ROW_BYTES_MIN"],
     ),
-    ("node/crates/replication/src/record.rs", &["ROW_BYTES"]),
     ("node/crates/replication/src/raft/snapshot/receive.rs", &["HASH_BYTES"]),
+    ("node/crates/replication/src/record.rs", &["ROW_CAPACITY_BYTES"]),
     ("node/crates/shelf/src/encode.rs", &["OP_BYTES"]),
     ("node/crates/shelf/src/engine.rs", &["OP_OVERHEAD_BYTES"]),
     ("node/crates/shelf/src/high_water.rs", &["CHECKED_BYTES", "SLOT_BYTES"]),
-    ("node/crates/shelf/src/incident.rs", &["DAY"]),
+    ("node/crates/shelf/src/incident.rs", &["REPAIR_COUNT_WINDOW"]),
     ("node/crates/shelf/src/key.rs", &["PREFIX_BYTES"]),
+    ("node/crates/shelf/src/log_damage.rs", &["DISK_SECTOR_BYTES"]),
     ("node/crates/shelf/src/log_records.rs", &["BLOCK_BYTES", "HEADER_BYTES"]),
+    ("node/crates/shelf/src/manifest.rs", &["BLOB_FILE_OVERHEAD_BYTES"]),
     ("node/crates/shelf/src/mem_engine.rs", &["UNDOABLE_BATCHES_MAX"]),
     ("node/crates/shelf/src/piece.rs", &["HEADER_BYTES"]),
     ("node/crates/shelf/src/record.rs", &["HEADER_BYTES"]),
@@ -631,7 +661,7 @@ const NOT_LIMITS: &[(&str, &[&str])] = &[
     ),
     ("node/services/auth/src/argon2id.rs", &["HASH_BYTES"]),
     ("node/services/auth/src/scram.rs", &["KEY_BYTES"]),
-    ("node/services/net/src/proxy.rs", &["HEAD_BYTES"]),
+    ("node/services/net/src/proxy.rs", &["FIXED_HEADER_BYTES"]),
 ];
 
 /// Returns the constants above the tests of a file that are limits by their type or name.
@@ -654,26 +684,26 @@ fn stray_limits(text: &str) -> BTreeSet<&str> {
 fn limits_are_defined_in_limits_files() {
     let mut findings = Vec::new();
     for (path, text) in sources() {
-        let is_of_tests = path.contains("tests")
+        let is_test_file = path.contains("tests")
             || path.ends_with("/testing.rs")
             || path.ends_with("/transcript.rs")
             || path.contains("/node-testing/");
-        let is_of_product = ["cli/", "cluster-config/", "node/"]
+        let is_product_file = ["cli/", "cluster-config/", "node/"]
             .iter()
             .any(|dir| path.starts_with(dir));
-        if path.ends_with("limits.rs") || is_of_tests || !is_of_product {
+        if path.ends_with("limits.rs") || is_test_file || !is_product_file {
             continue;
         }
-        let known = NOT_LIMITS.iter().find(|(file, _)| *file == path);
-        let known: BTreeSet<&str> = known.into_iter().flat_map(|(_, names)| *names).copied().collect();
+        let exempt = NOT_LIMITS.iter().find(|(file, _)| *file == path);
+        let exempt: BTreeSet<&str> = exempt.into_iter().flat_map(|(_, names)| *names).copied().collect();
         let found = stray_limits(&text);
         findings.extend(
             found
-                .difference(&known)
+                .difference(&exempt)
                 .map(|name| format!("{path}: {name} belongs to a limits.rs")),
         );
         findings.extend(
-            known
+            exempt
                 .difference(&found)
                 .map(|name| format!("{path}: there is no {name} any more")),
         );
@@ -690,10 +720,10 @@ fn limit_is_recognized_by_type_and_name() {
 
 #[test]
 fn every_source_file_starts_with_a_module_doc() {
-    let silent = sources().filter(|(_, text)| !text.starts_with("//! ") && !text.starts_with("#!["));
+    let undocumented = sources().filter(|(_, text)| !text.starts_with("//! ") && !text.starts_with("#!["));
     assert_no_findings(
         "files that do not begin with //!",
-        silent.map(|(path, _)| path).collect(),
+        undocumented.map(|(path, _)| path).collect(),
     );
 }
 
@@ -730,19 +760,19 @@ fn lines_with(files: impl Iterator<Item = (String, String)>, needles: &[String])
 
 #[test]
 fn no_unfinished_markers_or_skipped_tests() {
-    let undone = needles(&[
+    let markers = needles(&[
         ("todo", "!("),
         ("unimplemented", "!("),
         ("#[ig", "nore"),
         ("TO", "DO"),
         ("FIX", "ME"),
     ]);
-    assert_no_findings("unfinished", lines_with(sources(), &undone));
+    assert_no_findings("unfinished", lines_with(sources(), &markers));
 }
 
 #[test]
 fn no_file_names_a_machine_of_ours_or_a_registry() {
-    let places = needles(&[
+    let host_names = needles(&[
         ("/ro", "ot/"),
         ("/ho", "me/"),
         ("/wo", "rk/"),
@@ -752,8 +782,11 @@ fn no_file_names_a_machine_of_ours_or_a_registry() {
         ("npmjs", ".com"),
     ]);
     // Skip `Cargo.lock`, in which Cargo records the source of each package.
-    let written = texts().filter(|(path, _)| !path.ends_with("Cargo.lock"));
-    assert_no_findings("places that only one machine has", lines_with(written, &places));
+    let checked_files = texts().filter(|(path, _)| !path.ends_with("Cargo.lock"));
+    assert_no_findings(
+        "places that only one machine has",
+        lines_with(checked_files, &host_names),
+    );
 }
 
 /// Returns the design points that a text cites, as in "DESIGN P1, D2".
@@ -762,8 +795,8 @@ fn points_in(text: &str) -> impl Iterator<Item = &str> {
         let number = word.strip_prefix(['P', 'D', 'M']);
         number.is_some_and(|number| !number.is_empty() && number.bytes().all(|digit| digit.is_ascii_digit()))
     };
-    let named = text.split("DESIGN ").skip(1);
-    named.flat_map(move |rest| {
+    let citations = text.split("DESIGN ").skip(1);
+    citations.flat_map(move |rest| {
         let words = rest.split(|letter: char| !letter.is_ascii_alphanumeric());
         words.filter(|word| !word.is_empty()).take_while(is_point)
     })
@@ -810,8 +843,8 @@ fn links_in(page: &str) -> impl Iterator<Item = (&str, Option<&str>)> {
         .split("](")
         .skip(1)
         .filter_map(|rest| Some(rest.split_once(')')?.0));
-    let ours = targets.filter(|target| !target.contains("://"));
-    ours.map(|target| {
+    let local_targets = targets.filter(|target| !target.contains("://"));
+    local_targets.map(|target| {
         target
             .split_once('#')
             .map_or((target, None), |(path, heading)| (path, Some(heading)))
@@ -861,12 +894,12 @@ fn every_link_between_pages_resolves() {
     for (path, page) in &pages {
         for (link, heading) in links_in(page) {
             let target = resolve_link(path, link);
-            let is_there = match (pages.get(&target), heading) {
+            let exists = match (pages.get(&target), heading) {
                 (Some(page), Some(heading)) => headings_of(page).contains(heading),
                 (found, None) => found.is_some() || root().join(&target).exists(),
                 (None, Some(_)) => false,
             };
-            if !is_there {
+            if !exists {
                 findings.push(format!("{path}: {link}#{}", heading.unwrap_or_default()));
             }
         }
@@ -890,22 +923,22 @@ fn links_and_headings_are_found_as_a_browser_finds_them() {
 #[test]
 fn the_readme_names_every_page() {
     let pages = pages();
-    let named: BTreeSet<&str> = links_in(&pages["README.md"]).map(|(path, _)| path).collect();
+    let linked: BTreeSet<&str> = links_in(&pages["README.md"]).map(|(path, _)| path).collect();
     let missing = pages
         .keys()
-        .filter(|page| page.starts_with("docs/") && !named.contains(page.as_str()));
+        .filter(|page| page.starts_with("docs/") && !linked.contains(page.as_str()));
     assert_no_findings("pages that README.md does not have", missing.cloned().collect());
 }
 
 #[test]
 fn architecture_doc_fits_on_two_screens() {
-    let map = &pages()["ARCHITECTURE.md"];
-    let shown = map
+    let architecture = &pages()["ARCHITECTURE.md"];
+    let wrapped_lines = architecture
         .lines()
-        .map(|line| line.chars().count().div_ceil(MAP_COLUMNS).max(1));
-    let lines: usize = shown.sum();
+        .map(|line| line.chars().count().div_ceil(ARCHITECTURE_COLUMNS).max(1));
+    let lines: usize = wrapped_lines.sum();
     assert!(
-        lines <= MAP_LINES_MAX,
-        "ARCHITECTURE.md takes {lines} lines of {MAP_COLUMNS} columns"
+        lines <= ARCHITECTURE_LINES_MAX,
+        "ARCHITECTURE.md takes {lines} lines of {ARCHITECTURE_COLUMNS} columns"
     );
 }

@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::time::Duration;
 
-use cluster_config::limits::CONNECTIONS_HIGH;
-use membership::limits::STALLED_AFTER;
+use cluster_config::limits::CONNECTION_LIMIT_MAX;
+use membership::limits::STALLED_CALL_THRESHOLD;
 use node::boot::ExitReason;
-use node::limits::{STOP_WITHIN, descriptors_wanted};
+use node::limits::{SHUTDOWN_TIMEOUT, descriptors_needed};
 
 /// The directory in which the unit expects the programs, in these tests.
 const BINDIR: &str = "/usr/local/bin";
@@ -40,7 +40,7 @@ fn unit() -> BTreeMap<String, Vec<String>> {
     unit
 }
 
-fn one(key: &str) -> String {
+fn single_value(key: &str) -> String {
     let unit = unit();
     let values = unit.get(key).unwrap_or_else(|| panic!("the unit has no {key}"));
     assert_eq!(values.len(), 1, "{key}");
@@ -49,7 +49,7 @@ fn one(key: &str) -> String {
 
 /// Returns the time span of `key` in seconds. systemd writes a span as plain seconds or with a unit.
 fn seconds(key: &str) -> u64 {
-    let text = one(key);
+    let text = single_value(key);
     let (number, factor) = match text.strip_suffix("min") {
         Some(number) => (number, 60),
         None => (text.as_str(), 1),
@@ -58,7 +58,7 @@ fn seconds(key: &str) -> u64 {
 }
 
 fn run_unit_command(config: &Path) -> Output {
-    let line = one("ExecStart").replace("%i", "n1");
+    let line = single_value("ExecStart").replace("%i", "n1");
     let mut words = line.split_whitespace();
     assert_eq!(words.next(), Some("/usr/local/bin/holdfast-node"));
     let arguments = words.map(|word| match word {
@@ -74,34 +74,37 @@ fn program_accepts_the_units_command_line() {
     let dir = tempfile::tempdir().expect("a directory");
     let missing = dir.path().join("cluster.toml");
     let output = run_unit_command(&missing);
-    let said = String::from_utf8_lossy(&output.stderr);
+    let stderr = String::from_utf8_lossy(&output.stderr);
     // The program gets as far as reading the file; an invalid option would make it exit with status 2 before that.
-    assert_eq!(output.status.code(), Some(1), "{said}");
-    assert!(said.contains(&missing.display().to_string()), "{said}");
+    assert_eq!(output.status.code(), Some(1), "{stderr}");
+    assert!(stderr.contains(&missing.display().to_string()), "{stderr}");
 }
 
 #[test]
 fn unit_grants_required_resources_and_timeouts() {
-    let descriptors: u64 = one("LimitNOFILE").parse().expect("a number");
-    assert!(descriptors >= descriptors_wanted(CONNECTIONS_HIGH), "{descriptors}");
-    assert!(Duration::from_secs(seconds("TimeoutStopSec")) > STOP_WITHIN);
+    let descriptors: u64 = single_value("LimitNOFILE").parse().expect("a number");
+    assert!(descriptors >= descriptors_needed(CONNECTION_LIMIT_MAX), "{descriptors}");
+    assert!(Duration::from_secs(seconds("TimeoutStopSec")) > SHUTDOWN_TIMEOUT);
     assert!(
-        Duration::from_secs(seconds("WatchdogSec")) > 4 * STALLED_AFTER,
+        Duration::from_secs(seconds("WatchdogSec")) > 4 * STALLED_CALL_THRESHOLD,
         "a disk that hangs is a shelf's end, not the node's"
     );
-    assert_eq!(one("AmbientCapabilities"), "CAP_NET_BIND_SERVICE");
-    assert_eq!(one("CapabilityBoundingSet"), "CAP_NET_BIND_SERVICE");
+    assert_eq!(single_value("AmbientCapabilities"), "CAP_NET_BIND_SERVICE");
+    assert_eq!(single_value("CapabilityBoundingSet"), "CAP_NET_BIND_SERVICE");
     assert!(!unit().contains_key("ProcSubset"), "jemalloc reads /proc/sys/vm");
     for family in ["AF_INET", "AF_INET6", "AF_UNIX"] {
-        assert!(one("RestrictAddressFamilies").contains(family));
+        assert!(single_value("RestrictAddressFamilies").contains(family));
     }
 }
 
 #[test]
 fn unit_restarts_indefinitely_after_restart_request_or_failure() {
-    assert_eq!(one("Restart"), "always");
+    assert_eq!(single_value("Restart"), "always");
     assert_eq!((ExitReason::Stop.status(), ExitReason::Restart.status()), (0, 75));
-    assert_eq!(one("RestartPreventExitStatus"), node::boot::Removed::STATUS.to_string());
+    assert_eq!(
+        single_value("RestartPreventExitStatus"),
+        node::boot::RemovedError::STATUS.to_string()
+    );
     // Otherwise systemd may treat an exit status as success, or as final.
     for key in ["SuccessExitStatus", "RestartMode"] {
         assert!(!unit().contains_key(key), "{key}");
@@ -114,11 +117,11 @@ fn unit_restarts_indefinitely_after_restart_request_or_failure() {
 fn unit_user_and_directories_match_those_created() {
     let read = |name: &str| fs::read_to_string(packaging().join(name)).expect("is there");
     let (users, files) = (read("holdfast.sysusers.conf"), read("holdfast.tmpfiles.conf"));
-    let user = one("User");
+    let user = single_value("User");
     assert!(users.contains(&format!("\nu {user} ")), "{users}");
-    let state = format!("d /var/lib/{} 0700 {user} {user}", one("StateDirectory"));
+    let state = format!("d /var/lib/{} 0700 {user} {user}", single_value("StateDirectory"));
     assert!(files.contains(&state), "{files}");
-    let shelves = one("ReadWritePaths");
+    let shelves = single_value("ReadWritePaths");
     let shelves = shelves.trim_start_matches('-');
     assert!(files.contains(&format!("d {shelves} ")), "{files}");
 }
@@ -128,8 +131,8 @@ fn systemd_accepts_the_unit_and_rates_it_sandboxed() {
     let dir = tempfile::tempdir().expect("a directory");
     let path = dir.path().join("holdfast-node@n1.service");
     // The verification also checks that the programs exist.
-    let own = Path::new(env!("CARGO_BIN_EXE_holdfast-node"));
-    let bindir = own.parent().expect("it is in a directory");
+    let node_binary = Path::new(env!("CARGO_BIN_EXE_holdfast-node"));
+    let bindir = node_binary.parent().expect("it is in a directory");
     let docs = dir.path().join("README.md");
     fs::write(&docs, "").expect("writes");
     let text = unit_text()
@@ -143,20 +146,20 @@ fn systemd_accepts_the_unit_and_rates_it_sandboxed() {
         let both = [output.stdout, output.stderr].concat();
         (output.status.success(), String::from_utf8_lossy(&both).into_owned())
     };
-    let (is_right, said) = analyze(&["verify", "--man=no"]);
-    let of_ours: Vec<&str> = said.lines().filter(|line| line.contains("holdfast")).collect();
-    assert!(is_right && of_ours.is_empty(), "{said}");
-    let (_, said) = analyze(&["security", "--offline=yes", "--no-pager"]);
-    let (_, exposure) = said.rsplit_once("Overall exposure level for ").expect("a last line");
+    let (is_valid, report) = analyze(&["verify", "--man=no"]);
+    let our_lines: Vec<&str> = report.lines().filter(|line| line.contains("holdfast")).collect();
+    assert!(is_valid && our_lines.is_empty(), "{report}");
+    let (_, report) = analyze(&["security", "--offline=yes", "--no-pager"]);
+    let (_, exposure) = report.rsplit_once("Overall exposure level for ").expect("a last line");
     let number = exposure.split_whitespace().nth(1).expect("a number");
     let number: f64 = number.parse().unwrap_or_else(|_| panic!("{exposure}"));
-    assert!(number <= EXPOSURE_MAX, "{said}");
+    assert!(number <= EXPOSURE_MAX, "{report}");
 }
 
 /// `Type=notify` requires this. `chaos-tests/tests/suite/quickstart.rs` tests the notification of a node that serves.
 #[test]
 fn failed_start_does_not_notify_ready() {
-    assert_eq!(one("Type"), "notify");
+    assert_eq!(single_value("Type"), "notify");
     let dir = tempfile::tempdir().expect("a directory");
     let path = dir.path().join("notify");
     let socket = UnixDatagram::bind(&path).expect("binds");

@@ -120,7 +120,7 @@ impl Imap {
                 return Err(ClientError::Nonsense(response.text));
             };
             return match rest.strip_prefix("OK ") {
-                Some(words) => Ok((data, words.to_owned())),
+                Some(text) => Ok((data, text.to_owned())),
                 None => Err(ClientError::Refused(rest.to_owned())),
             };
         }
@@ -149,7 +149,7 @@ impl Imap {
     /// When the command fails.
     pub fn select(&mut self, mailbox: &str) -> Result<Selected, ClientError> {
         let (data, _) = self.command(&format!("SELECT {mailbox}"))?;
-        let find = |what: &dyn Fn(&str) -> Option<u32>| data.iter().find_map(|response| what(&response.text));
+        let find = |extract: &dyn Fn(&str) -> Option<u32>| data.iter().find_map(|response| extract(&response.text));
         let code = |name: &str| find(&|text| number_after(text, name));
         let selected = || {
             Some(Selected {
@@ -189,8 +189,8 @@ impl Imap {
         }
         self.wire.send(message)?;
         self.wire.send(b"\r\n")?;
-        let (_, words) = self.read_until_tagged(&tag)?;
-        parse_uid_code(&words, "[APPENDUID ").ok_or(ClientError::Nonsense(words))
+        let (_, reply_text) = self.read_until_tagged(&tag)?;
+        parse_uid_code(&reply_text, "[APPENDUID ").ok_or(ClientError::Nonsense(reply_text))
     }
 
     /// Fetches UID, FLAGS and a body section, such as `BODY.PEEK[]`, of messages by their UIDs.
@@ -200,8 +200,8 @@ impl Imap {
     pub fn fetch(&mut self, uids: &str, section: &str) -> Result<Vec<Fetched>, ClientError> {
         let (data, _) = self.command(&format!("UID FETCH {uids} (UID FLAGS {section})"))?;
         // An unsolicited flag update has no literal.
-        let is_asked = |response: &Response| response.text.contains(" FETCH (") && !response.literals.is_empty();
-        let rows = data.into_iter().filter(is_asked);
+        let is_requested = |response: &Response| response.text.contains(" FETCH (") && !response.literals.is_empty();
+        let rows = data.into_iter().filter(is_requested);
         rows.map(Response::fetched).collect()
     }
 
@@ -266,11 +266,15 @@ impl Imap {
     /// # Errors
     /// [`ClientError::Gone`] on a timeout.
     pub fn wait_for_exists(&mut self, at_least: u32) -> Result<(), ClientError> {
-        let is_told = |response: &Response| exists(&response.text).is_some_and(|exists| exists >= at_least);
-        if self.unsolicited.drain(..).any(|response| is_told(&response)) {
+        let has_enough_messages = |response: &Response| exists(&response.text).is_some_and(|exists| exists >= at_least);
+        if self
+            .unsolicited
+            .drain(..)
+            .any(|response| has_enough_messages(&response))
+        {
             return Ok(());
         }
-        while !is_told(&self.response()?) {}
+        while !has_enough_messages(&self.response()?) {}
         Ok(())
     }
 

@@ -17,7 +17,7 @@ pub use imap::{Appended, Fetched, Imap, Selected};
 pub use pop3::Pop3;
 pub use smtp::{RecipientOutcome, Smtp, SmtpProtocol};
 
-use super::limits::{LINE_BYTES_MAX, LITERAL_BYTES_MAX, LOOK_EVERY, PATIENCE, REPLY_WITHIN};
+use super::limits::{LINE_BYTES_MAX, LITERAL_BYTES_MAX, POLL_INTERVAL, REPLY_TIMEOUT, WAIT_TIMEOUT};
 
 /// Why a command failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -62,10 +62,10 @@ pub fn retry_while_temporary<T, E>(
     is_temporary: impl Fn(&E) -> bool,
     mut attempt: impl FnMut() -> Result<T, E>,
 ) -> Result<T, E> {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     loop {
         match attempt() {
-            Err(error) if is_temporary(&error) && Instant::now() < deadline => thread::sleep(LOOK_EVERY),
+            Err(error) if is_temporary(&error) && Instant::now() < deadline => thread::sleep(POLL_INTERVAL),
             outcome => return outcome,
         }
     }
@@ -80,8 +80,8 @@ impl LineConnection {
     fn connect(port: u16) -> Result<Self, ClientError> {
         let stream = TcpStream::connect(("127.0.0.1", port))?;
         stream.set_nodelay(true)?;
-        stream.set_read_timeout(Some(REPLY_WITHIN))?;
-        stream.set_write_timeout(Some(REPLY_WITHIN))?;
+        stream.set_read_timeout(Some(REPLY_TIMEOUT))?;
+        stream.set_write_timeout(Some(REPLY_TIMEOUT))?;
         Ok(Self {
             stream: BufReader::new(stream),
         })

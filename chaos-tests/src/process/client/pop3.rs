@@ -12,8 +12,8 @@ impl Pop3 {
     /// # Errors
     /// When the server rejects the login, or stays unreachable.
     pub fn log_in(port: u16, user: &str, password: &str) -> Result<Self, ClientError> {
-        let is_for_now = |trouble: &ClientError| trouble.is_temporary() || matches!(trouble, ClientError::Gone(_));
-        retry_while_temporary(is_for_now, || Self::log_in_once(port, user, password))
+        let is_retryable = |error: &ClientError| error.is_temporary() || matches!(error, ClientError::Gone(_));
+        retry_while_temporary(is_retryable, || Self::log_in_once(port, user, password))
     }
 
     /// Logs in without retrying.
@@ -105,6 +105,6 @@ impl Pop3 {
 }
 
 fn joined(lines: &[Vec<u8>]) -> Vec<u8> {
-    let ended = lines.iter().flat_map(|line| [line.as_slice(), b"\r\n"]);
-    ended.collect::<Vec<_>>().concat()
+    let terminated_lines = lines.iter().flat_map(|line| [line.as_slice(), b"\r\n"]);
+    terminated_lines.collect::<Vec<_>>().concat()
 }

@@ -17,7 +17,7 @@ pub type RecipientOutcome = Result<String, ClientError>;
 /// A session after EHLO or LHLO.
 pub struct Smtp {
     wire: LineConnection,
-    dialect: SmtpProtocol,
+    protocol: SmtpProtocol,
 }
 
 impl Smtp {
@@ -25,15 +25,15 @@ impl Smtp {
     ///
     /// # Errors
     /// When the server is unreachable or rejects the session.
-    pub fn connect(port: u16, dialect: SmtpProtocol) -> Result<Self, ClientError> {
+    pub fn connect(port: u16, protocol: SmtpProtocol) -> Result<Self, ClientError> {
         let mut wire = LineConnection::connect(port)?;
         reply(&mut wire, "220")?;
-        wire.send(match dialect {
+        wire.send(match protocol {
             SmtpProtocol::Smtp => b"EHLO client.example\r\n",
             SmtpProtocol::Lmtp => b"LHLO client.example\r\n",
         })?;
         reply(&mut wire, "250")?;
-        Ok(Self { wire, dialect })
+        Ok(Self { wire, protocol })
     }
 
     /// Logs in with the base64 text of AUTH PLAIN.
@@ -48,14 +48,14 @@ impl Smtp {
     /// Sends a message with CR LF line endings. Returns one outcome for each recipient, in order. Over SMTP all outcomes are the
     /// same.
     pub fn deliver(&mut self, from: &str, to: &[String], message: &[u8]) -> Vec<RecipientOutcome> {
-        if let Err(trouble) = self.envelope(from, to) {
-            return vec![Err(trouble); to.len()];
+        if let Err(error) = self.envelope(from, to) {
+            return vec![Err(error); to.len()];
         }
         let sent = self.wire.send(&dot_stuff(message));
         let mut outcomes: Vec<RecipientOutcome> = Vec::new();
         for _ in to {
             let outcome = match outcomes.last() {
-                Some(only) if self.dialect == SmtpProtocol::Smtp => only.clone(),
+                Some(only) if self.protocol == SmtpProtocol::Smtp => only.clone(),
                 Some(Err(gone @ ClientError::Gone(_))) => Err(gone.clone()),
                 _ => sent.clone().and_then(|()| reply(&mut self.wire, "250")),
             };
@@ -66,21 +66,21 @@ impl Smtp {
 
     /// Sends everything before the message data. One rejected recipient fails the whole message.
     fn envelope(&mut self, from: &str, to: &[String]) -> Result<(), ClientError> {
-        let mut ask = |command: String, code: &str| {
+        let mut exchange = |command: String, code: &str| {
             self.wire.send(command.as_bytes())?;
             reply(&mut self.wire, code)
         };
-        let mut open = || {
-            ask(format!("MAIL FROM:<{from}>\r\n"), "250")?;
+        let mut send_envelope = || {
+            exchange(format!("MAIL FROM:<{from}>\r\n"), "250")?;
             to.iter()
-                .try_for_each(|to| ask(format!("RCPT TO:<{to}>\r\n"), "250").map(drop))?;
-            ask("DATA\r\n".to_owned(), "354")
+                .try_for_each(|to| exchange(format!("RCPT TO:<{to}>\r\n"), "250").map(drop))?;
+            exchange("DATA\r\n".to_owned(), "354")
         };
-        let Err(trouble) = open() else { return Ok(()) };
-        if let ClientError::Refused(_) = trouble {
-            ask("RSET\r\n".to_owned(), "250")?;
+        let Err(error) = send_envelope() else { return Ok(()) };
+        if let ClientError::Refused(_) = error {
+            exchange("RSET\r\n".to_owned(), "250")?;
         }
-        Err(trouble)
+        Err(error)
     }
 
     /// Sends QUIT.

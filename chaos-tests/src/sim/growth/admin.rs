@@ -21,24 +21,24 @@ pub(super) enum Step {
     AddShelf(ReplicaPlace),
     Rebalance,
     /// Waits until the rebalance is over and has moved a replica to this node or shelf.
-    AwaitShare(Part),
-    Drain(Part),
+    AwaitShare(StepTarget),
+    Drain(StepTarget),
     /// Lets the planner run for a while without a fault.
     LetPlannerRun,
-    Remove(Part),
+    Remove(StepTarget),
     /// Destroys a node or shelf by accident.
-    Lose(Part),
+    Lose(StepTarget),
     ReplaceShelf(ReplicaPlace),
 }
 
 /// The target of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Part {
+pub(super) enum StepTarget {
     Node(NodeId),
     Shelf(ReplicaPlace),
 }
 
-impl Part {
+impl StepTarget {
     /// Returns the target's replicas that are not retired.
     pub(super) fn replicas(self, rows: &Rows) -> impl Iterator<Item = &Assignment> {
         rows.live().filter(move |row| match self {
@@ -60,24 +60,28 @@ impl Change {
     pub(super) fn steps(self, world: &World) -> Vec<Step> {
         let rows = world.directory.rows();
         let places = Vec::from_iter(rows.live().map(|row| row.place));
-        let used = *world.pick(&places);
-        let (node, shelf) = (Part::Node(used.node), Part::Shelf(used));
+        let used_place = *world.pick(&places);
+        let (node, shelf) = (StepTarget::Node(used_place.node), StepTarget::Shelf(used_place));
         match self {
             Self::AddNode => {
                 let new = unused_machine(world, &rows).id;
                 vec![
                     Step::AddNode(new, None),
                     Step::Rebalance,
-                    Step::AwaitShare(Part::Node(new)),
+                    Step::AwaitShare(StepTarget::Node(new)),
                 ]
             }
             Self::AddShelf => {
                 // The fullest shelf has a replica to spare for a neighbour.
-                let load = |place: &&ReplicaPlace| Part::Shelf(**place).replicas(&rows).count();
+                let load = |place: &&ReplicaPlace| StepTarget::Shelf(**place).replicas(&rows).count();
                 let node = places.iter().max_by_key(load).expect("there are replicas").node;
                 let (shelf, _) = world.machine(node).disks[SHAPE.shelves];
                 let new = ReplicaPlace { node, shelf };
-                vec![Step::AddShelf(new), Step::Rebalance, Step::AwaitShare(Part::Shelf(new))]
+                vec![
+                    Step::AddShelf(new),
+                    Step::Rebalance,
+                    Step::AwaitShare(StepTarget::Shelf(new)),
+                ]
             }
             Self::RemoveNode => vec![Step::Drain(node), Step::Remove(node)],
             Self::RemoveShelf => vec![Step::Drain(shelf), Step::Remove(shelf)],
@@ -92,9 +96,9 @@ impl Change {
             }
             Self::ReplaceNode => {
                 let new = unused_machine(world, &rows).id;
-                vec![Step::Lose(node), Step::AddNode(new, Some(used.node))]
+                vec![Step::Lose(node), Step::AddNode(new, Some(used_place.node))]
             }
-            Self::ReplaceShelf => vec![Step::Lose(shelf), Step::ReplaceShelf(used)],
+            Self::ReplaceShelf => vec![Step::Lose(shelf), Step::ReplaceShelf(used_place)],
         }
     }
 }
@@ -106,19 +110,15 @@ fn unused_machine<'w>(world: &'w World, rows: &Rows) -> &'w Machine {
 
 fn added_shelf(id: ShelfId) -> AddedShelf {
     let (labels, weight) = (Labels::default(), 1);
-    let (name, traits) = (id.to_string(), ShelfAttributes { labels, weight });
-    AddedShelf {
-        id,
-        name,
-        attributes: traits,
-    }
+    let (name, attributes) = (id.to_string(), ShelfAttributes { labels, weight });
+    AddedShelf { id, name, attributes }
 }
 
 impl Step {
     /// Performs the step. Returns `false` if it is too early.
-    pub(super) fn perform(self, world: &World, consent: AcceptedRisk) -> bool {
+    pub(super) fn perform(self, world: &World, accepted_risk: AcceptedRisk) -> bool {
         let (directory, rows) = (&world.directory, world.directory.rows());
-        let (drained, accept_risk) = (true, consent == AcceptedRisk::RiskyDrain);
+        let (drained, accept_risk) = (true, accepted_risk == AcceptedRisk::RiskyDrain);
         match self {
             Self::AddNode(node, replaces) => directory.must_apply(add_node(world.machine(node), replaces)),
             Self::AddShelf(ReplicaPlace { node, shelf }) => {
@@ -127,27 +127,27 @@ impl Step {
             }
             Self::Rebalance => {
                 let steer = RebalanceCommand::Start(Some(*world.pick(&[Pace::Slow, Pace::Normal, Pace::Fast])));
-                directory.must_apply(SteerRebalance { steer });
+                directory.must_apply(SteerRebalance { command: steer });
             }
             Self::AwaitShare(part) => {
                 let is_over = rows.topology.rebalance.unwrap_or_default().state == RebalanceState::Idle;
                 return is_over && part.replicas(&rows).next().is_some();
             }
-            Self::Drain(Part::Node(node)) => directory.must_apply(DrainNode {
+            Self::Drain(StepTarget::Node(node)) => directory.must_apply(DrainNode {
                 node,
                 drained,
                 accept_risk,
             }),
-            Self::Drain(Part::Shelf(ReplicaPlace { shelf, .. })) => directory.must_apply(DrainShelf {
+            Self::Drain(StepTarget::Shelf(ReplicaPlace { shelf, .. })) => directory.must_apply(DrainShelf {
                 shelf,
                 drained,
                 accept_risk,
             }),
             Self::LetPlannerRun => {}
-            Self::Remove(part) => return remove(world, part, consent == AcceptedRisk::RiskyRemoval),
+            Self::Remove(part) => return remove(world, part, accepted_risk == AcceptedRisk::RiskyRemoval),
             Self::Lose(part) => part.destroy(world),
             Self::ReplaceShelf(place) => {
-                let lost = Part::Shelf(place).replicas(&rows).map(|row| row.replica);
+                let lost = StepTarget::Shelf(place).replicas(&rows).map(|row| row.replica);
                 assert_eq!(directory.give_up(lost), Ok(()), "one loss leaves every majority");
                 world.machine(place.node).replace_disk(place.shelf);
             }
@@ -171,14 +171,14 @@ fn add_node(machine: &Machine, replaces: Option<NodeId>) -> AddNode {
     }
 }
 
-fn remove(world: &World, part: Part, give_up: bool) -> bool {
-    let taken = match part {
-        Part::Node(node) => world.directory.change(RemoveNode {
+fn remove(world: &World, part: StepTarget, give_up: bool) -> bool {
+    let result = match part {
+        StepTarget::Node(node) => world.directory.change(RemoveNode {
             node,
             give_up,
             is_refused: false,
         }),
-        Part::Shelf(ReplicaPlace { shelf, .. }) => world.directory.change(RemoveShelf { shelf, give_up }),
+        StepTarget::Shelf(ReplicaPlace { shelf, .. }) => world.directory.change(RemoveShelf { shelf, give_up }),
     };
-    taken.inspect(|()| part.destroy(world)).is_ok()
+    result.inspect(|()| part.destroy(world)).is_ok()
 }

@@ -16,22 +16,31 @@ use rand::{SeedableRng, rngs::StdRng, seq::SliceRandom};
 use replication::{ReplicaStatus, simulation};
 use shelf::{Column, ErrorClass};
 
-use self::admin::{Part, Step};
-use super::strength::{RedundancyChecker, check_bodies};
+use self::admin::{Step, StepTarget};
+use super::redundancy::{RedundancyChecker, check_bodies};
 use super::world::{Machine, World};
-use super::{Report, Shape, Violation, client, forget, nemesis, oracle};
+use super::{Report, Shape, Violation, client, lost_tail, nemesis, oracle};
 
-const ORDERED: &str = "at ordered";
-const PLANNED: &str = "at planned";
-const MADE: &str = "at made";
-const BODIES: &str = "at bodies coming in";
-const INSTALLED: &str = "at installed";
-const JOINT: &str = "at joint";
-const UNREPORTED: &str = "at unreported";
-const SUCCEEDED: &str = "at succeeded";
+const AT_ORDERED: &str = "at ordered";
+const AT_PLANNED: &str = "at planned";
+const AT_CREATED: &str = "at made";
+const AT_COPYING_BODIES: &str = "at bodies coming in";
+const AT_INSTALLED: &str = "at installed";
+const AT_JOINT: &str = "at joint";
+const AT_UNREPORTED: &str = "at unreported";
+const AT_SUCCEEDED: &str = "at succeeded";
 
 /// When faults are injected: after a command of the administrator, and at the steps of a move.
-pub const MOMENTS: [&str; 8] = [ORDERED, PLANNED, MADE, BODIES, INSTALLED, JOINT, UNREPORTED, SUCCEEDED];
+pub const MOMENTS: [&str; 8] = [
+    AT_ORDERED,
+    AT_PLANNED,
+    AT_CREATED,
+    AT_COPYING_BODIES,
+    AT_INSTALLED,
+    AT_JOINT,
+    AT_UNREPORTED,
+    AT_SUCCEEDED,
+];
 
 /// Poll intervals: while a successor is being filled, and otherwise. The first is less than a round trip.
 const POLL_INTERVALS: (Duration, Duration) = (Duration::from_millis(2), Duration::from_millis(50));
@@ -97,8 +106,8 @@ pub fn run(seed: u64) -> Result<Report, Violation> {
     ];
     changes.shuffle(&mut StdRng::seed_from_u64(seed));
     // A cluster of three nodes cannot spare one, so add a node before removing one.
-    let at = |change| changes.iter().position(|other| *other == change).unwrap_or_default();
-    let (added, removed) = (at(AddNode), at(RemoveNode));
+    let position_of = |change| changes.iter().position(|other| *other == change).unwrap_or_default();
+    let (added, removed) = (position_of(AddNode), position_of(RemoveNode));
     if removed < added {
         changes.swap(added, removed);
     }
@@ -109,27 +118,27 @@ pub fn run(seed: u64) -> Result<Report, Violation> {
 ///
 /// # Errors
 /// The first violation.
-pub fn run_changes(seed: u64, changes: &[Change], consent: AcceptedRisk) -> Result<Report, Violation> {
+pub fn run_changes(seed: u64, changes: &[Change], accepted_risk: AcceptedRisk) -> Result<Report, Violation> {
     simulation::run(seed, async move {
         let world = Arc::new(World::with_spares(seed, SHAPE, 3, 1));
         world.start_all().await?;
         let load = client::start(&world);
         simulation::sleep(FILL_DURATION).await;
         world.directory.allow_intact_moves(true);
-        let (mut strength, mut faults) = (RedundancyChecker::new(SHAPE.voters), BTreeMap::new());
+        let (mut checker, mut faults) = (RedundancyChecker::new(SHAPE.voters), BTreeMap::new());
         for change in changes {
-            let course = ChangeRun {
+            let change_run = ChangeRun {
                 world: &world,
-                strength: &mut strength,
+                checker: &mut checker,
                 faults: &mut faults,
-                consent,
+                accepted_risk,
                 steps: change.steps(&world).into(),
-                step_at: Duration::ZERO,
+                next_step_at: Duration::ZERO,
                 untested_moments: MOMENTS.into(),
-                arriving: Vec::new(),
+                successors_in_progress: Vec::new(),
                 heal_at: None,
             };
-            course.run().await?;
+            change_run.run().await?;
         }
         world.directory.allow_intact_moves(false);
         load.stop().await;
@@ -145,16 +154,16 @@ pub fn run_changes(seed: u64, changes: &[Change], consent: AcceptedRisk) -> Resu
 /// One change in progress.
 struct ChangeRun<'a> {
     world: &'a Arc<World>,
-    strength: &'a mut RedundancyChecker,
+    checker: &'a mut RedundancyChecker,
     faults: &'a mut BTreeMap<&'static str, usize>,
-    consent: AcceptedRisk,
+    accepted_risk: AcceptedRisk,
     /// The administrator's remaining steps, and when the next one is due.
     steps: VecDeque<Step>,
-    step_at: Duration,
+    next_step_at: Duration,
     /// The moments at which no fault has been injected yet.
     untested_moments: BTreeSet<&'static str>,
     /// The successors that were in progress at the last poll.
-    arriving: Vec<Assignment>,
+    successors_in_progress: Vec<Assignment>,
     /// When the machines restart and the network heals.
     heal_at: Option<Duration>,
 }
@@ -162,21 +171,25 @@ struct ChangeRun<'a> {
 impl ChangeRun<'_> {
     /// Runs until all steps are done and every group is as strong as before.
     async fn run(mut self) -> Result<(), Violation> {
-        let (world, end) = (self.world, simulation::elapsed() + CHANGE_TIMEOUT);
-        while simulation::elapsed() < end {
-            let is_filled = self.arriving.iter().any(|row| row.stage == Stage::Joining);
-            let is_close = !self.arriving.is_empty() && (is_filled || self.untested_moments.contains(MADE));
+        let (world, deadline) = (self.world, simulation::elapsed() + CHANGE_TIMEOUT);
+        while simulation::elapsed() < deadline {
+            let is_filling = self
+                .successors_in_progress
+                .iter()
+                .any(|row| row.stage == Stage::Joining);
+            let polls_fast =
+                !self.successors_in_progress.is_empty() && (is_filling || self.untested_moments.contains(AT_CREATED));
             // Clients take most of the run time, so they work only while replicas move, and occasionally otherwise.
-            let pause_clients = world.random(if is_filled && self.heal_at.is_none() { 2 } else { 20 }) > 0;
+            let pause_clients = world.random(if is_filling && self.heal_at.is_none() { 2 } else { 20 }) > 0;
             world.clients_paused.store(pause_clients, Ordering::Relaxed);
-            simulation::sleep(if is_close { POLL_INTERVALS.0 } else { POLL_INTERVALS.1 }).await;
+            simulation::sleep(if polls_fast { POLL_INTERVALS.0 } else { POLL_INTERVALS.1 }).await;
             if self.heal_at.take_if(|at| simulation::elapsed() >= *at).is_some() {
                 world.network.heal();
                 nemesis::restart_all(world).await?;
                 check_bodies(world)?;
             }
             let statuses = world.statuses();
-            self.strength.check_groups(&world.directory.rows(), &statuses)?;
+            self.checker.check_groups(&world.directory.rows(), &statuses)?;
             self.inject_into_moves(&statuses);
             self.administer();
             if self.steps.is_empty() && self.heal_at.is_none() && self.is_safe() {
@@ -188,31 +201,31 @@ impl ChangeRun<'_> {
     }
 
     fn is_safe(&self) -> bool {
-        self.strength.is_recovered() && self.world.directory.is_fully_replicated()
+        self.checker.is_recovered() && self.world.directory.is_fully_replicated()
     }
 
     /// Takes the next step of the administrator, if it is time.
     fn administer(&mut self) {
         let (world, now) = (self.world, simulation::elapsed());
-        let Some(&step) = self.steps.front().filter(|_| now >= self.step_at) else {
+        let Some(&step) = self.steps.front().filter(|_| now >= self.next_step_at) else {
             return;
         };
         if let Step::Lose(part) = step {
-            self.strength.record_accident(part.replicas(&world.directory.rows()));
+            self.checker.record_accident(part.replicas(&world.directory.rows()));
         }
-        if step == Step::LetPlannerRun && self.heal_at.is_some() || !step.perform(world, self.consent) {
+        if step == Step::LetPlannerRun && self.heal_at.is_some() || !step.perform(world, self.accepted_risk) {
             return;
         }
         self.steps.pop_front();
-        self.step_at = now
+        self.next_step_at = now
             + if step == Step::LetPlannerRun {
                 PLANNING_DURATION
             } else {
                 self.pause()
             };
         if !matches!(step, Step::AwaitShare(_) | Step::LetPlannerRun) {
-            let place = world.pick(&world.directory.rows().spots).place();
-            self.inject_fault(ORDERED, place);
+            let place = world.pick(&world.directory.rows().sites).place();
+            self.inject_fault(AT_ORDERED, place);
         }
     }
 
@@ -227,11 +240,11 @@ impl ChangeRun<'_> {
     fn inject_into_moves(&mut self, statuses: &[ReplicaStatus]) {
         let (world, rows) = (self.world, self.world.directory.rows());
         let arriving = rows.live().filter(|row| row.stage != Stage::Member);
-        let before = std::mem::replace(&mut self.arriving, arriving.copied().collect());
+        let before = std::mem::replace(&mut self.successors_in_progress, arriving.copied().collect());
         let was_arriving = |row: &&Assignment| before.iter().any(|other| other.replica == row.replica);
         for row in rows.live().filter(was_arriving) {
-            let leader = self.strength.leader(statuses, row.group);
-            let moment = moment(world, row, statuses, leader);
+            let leader = self.checker.leader(statuses, row.group);
+            let moment = current_moment(world, row, statuses, leader);
             if !self.untested_moments.remove(moment) {
                 continue;
             }
@@ -240,7 +253,7 @@ impl ChangeRun<'_> {
             let mut places = Vec::from_iter(involved.map(|row| row.place));
             places.retain(|place| rows.has_shelf(place.shelf));
             return match moment {
-                BODIES | INSTALLED => self.inject_fault(moment, row.place),
+                AT_COPYING_BODIES | AT_INSTALLED => self.inject_fault(moment, row.place),
                 _ => self.inject_fault(moment, *world.pick(&places)),
             };
         }
@@ -249,20 +262,24 @@ impl ChangeRun<'_> {
     fn inject_fault(&mut self, moment: &'static str, place: ReplicaPlace) {
         let (world, machine) = (self.world, self.world.machine(place.node));
         // A crash loses the bodies that a copy has not flushed; a partition would not.
-        let kinds = if [BODIES, INSTALLED].contains(&moment) { 3 } else { 5 };
+        let kinds = if [AT_COPYING_BODIES, AT_INSTALLED].contains(&moment) {
+            3
+        } else {
+            5
+        };
         let fault = match world.random(kinds) {
             0 => {
                 world.machines.iter().for_each(|machine| crash(world, machine));
                 "power cut"
             }
             3 => {
-                forget::cut_off(world, machine);
+                lost_tail::cut_off(world, machine);
                 "partition"
             }
-            4 if moment != ORDERED && self.may_lose_a_disk() => {
+            4 if moment != AT_ORDERED && self.may_lose_a_disk() => {
                 self.steps.push_front(Step::ReplaceShelf(place));
-                self.steps.push_front(Step::Lose(Part::Shelf(place)));
-                self.step_at = Duration::ZERO;
+                self.steps.push_front(Step::Lose(StepTarget::Shelf(place)));
+                self.next_step_at = Duration::ZERO;
                 "lost disk"
             }
             _ => {
@@ -270,16 +287,16 @@ impl ChangeRun<'_> {
                 "crash"
             }
         };
-        for what in [moment, fault] {
-            *self.faults.entry(what).or_default() += 1;
+        for label in [moment, fault] {
+            *self.faults.entry(label).or_default() += 1;
         }
         self.heal_at = Some(simulation::elapsed() + self.pause());
     }
 
     fn may_lose_a_disk(&self) -> bool {
-        let is_of_accident =
+        let is_accident_step =
             |step: &Step| matches!(step, Step::Lose(_) | Step::ReplaceShelf(_) | Step::AddNode(_, Some(_)));
-        self.strength.is_recovered() && !self.steps.iter().any(is_of_accident)
+        self.checker.is_recovered() && !self.steps.iter().any(is_accident_step)
     }
 }
 
@@ -294,21 +311,30 @@ fn crash(world: &World, machine: &Machine) {
 }
 
 /// Returns the step of the move that a successor has reached.
-fn moment(world: &World, row: &Assignment, all: &[ReplicaStatus], leader: Option<&ReplicaStatus>) -> &'static str {
+fn current_moment(
+    world: &World,
+    row: &Assignment,
+    statuses: &[ReplicaStatus],
+    leader: Option<&ReplicaStatus>,
+) -> &'static str {
     let mut members = leader.iter().flat_map(|leader| &leader.members);
     let votes = members.find_map(|(replica, _, votes)| (*replica == row.replica).then_some(*votes));
-    let (votes, own) = (
+    let (votes, successor_status) = (
         votes.unwrap_or_default(),
-        all.iter().find(|own| own.replica == row.replica),
+        statuses
+            .iter()
+            .find(|successor_status| successor_status.replica == row.replica),
     );
     match row.stage {
-        Stage::Planned => PLANNED,
-        Stage::Member => SUCCEEDED,
-        Stage::Joining if votes.old => UNREPORTED,
-        Stage::Joining if votes.new => JOINT,
-        Stage::Joining if own.is_some_and(|own| own.applied_index > 0) => INSTALLED,
-        Stage::Joining if own.is_some() && has_bodies(world, row) => BODIES,
-        Stage::Joining => MADE,
+        Stage::Planned => AT_PLANNED,
+        Stage::Member => AT_SUCCEEDED,
+        Stage::Joining if votes.old => AT_UNREPORTED,
+        Stage::Joining if votes.new => AT_JOINT,
+        Stage::Joining if successor_status.is_some_and(|successor_status| successor_status.applied_index > 0) => {
+            AT_INSTALLED
+        }
+        Stage::Joining if successor_status.is_some() && has_bodies(world, row) => AT_COPYING_BODIES,
+        Stage::Joining => AT_CREATED,
     }
 }
 

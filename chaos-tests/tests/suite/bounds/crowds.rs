@@ -7,7 +7,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use chaos_tests::process::Cluster;
-use chaos_tests::process::limits::PATIENCE;
+use chaos_tests::process::limits::WAIT_TIMEOUT;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 
 use super::support::{
@@ -15,7 +15,7 @@ use super::support::{
 };
 
 /// Idle connections.
-const IDLE: usize = 10_000;
+const IDLE_CONNECTIONS: usize = 10_000;
 /// Idle connections from one address: below the per-client limit.
 const IDLE_PER_ADDRESS: usize = 200;
 /// Maximum node memory per idle connection, in bytes.
@@ -23,21 +23,21 @@ const IDLE_BYTES_MAX: u64 = 32 << 10;
 /// Maximum node memory growth for everything else, in bytes: logins, write buffers.
 const OVERHEAD_BYTES_MAX: u64 = 192 << 20;
 /// One address connects as fast as it can until this many connections were rejected.
-const FLOOD: usize = 6_000;
+const FLOOD_REJECTIONS: usize = 6_000;
 /// The limits for one address: the defaults of `connections_per_client_max` and `connections_per_client_per_second`.
-const AT_ONCE: f64 = 256.0;
-const PER_SECOND: f64 = 50.0;
+const CONNECTIONS_PER_CLIENT_MAX: f64 = 256.0;
+const CONNECTIONS_PER_CLIENT_PER_SECOND: f64 = 50.0;
 
 /// Addresses that guess passwords, and the concurrent connections of each.
 const GUESSING_ADDRESSES: u8 = 2;
 /// See [`GUESSING_ADDRESSES`].
-const GUESSERS: u8 = 100;
+const GUESSERS_PER_ADDRESS: u8 = 100;
 /// How long the guessers try passwords.
 const GUESSING_DURATION: Duration = Duration::from_secs(20);
 
 /// Raises the descriptor limit, so that this process can have a connection for each simulated client.
 fn raise_descriptors() {
-    let wanted = u64::try_from(IDLE + 1_000).expect("a small number");
+    let wanted = u64::try_from(IDLE_CONNECTIONS + 1_000).expect("a small number");
     let (soft, hard) = getrlimit(Resource::RLIMIT_NOFILE).expect("the descriptor limit can be read");
     assert!(
         hard >= wanted,
@@ -47,7 +47,7 @@ fn raise_descriptors() {
 }
 
 /// Connects, and returns the greeting and the connection.
-fn greeted(address: Ipv4Addr, port: u16) -> (String, TcpStream) {
+fn connect_and_read_greeting(address: Ipv4Addr, port: u16) -> (String, TcpStream) {
     let stream = connect_from(address, port).expect("the node listens");
     let mut reader = BufReader::with_capacity(512, &stream);
     let line = line(&mut reader).expect("the node sends a greeting");
@@ -58,53 +58,55 @@ fn greeted(address: Ipv4Addr, port: u16) -> (String, TcpStream) {
 fn connections_beyond_the_per_client_limit_are_rejected_with_a_reply() {
     raise_descriptors();
     let cluster = Cluster::start(SINGLE_NODE);
-    let mut beside = BackgroundClient::start(&cluster, 1);
+    let mut background = BackgroundClient::start(&cluster, 1);
     let memory = Memory::of(&cluster, 1);
-    idle(&cluster, &mut beside);
+    idle(&cluster, &mut background);
     flood(&cluster);
-    beside.stop_and_assert_served();
-    memory.assert_grew_less_than(IDLE as u64 * IDLE_BYTES_MAX + OVERHEAD_BYTES_MAX);
+    background.stop_and_assert_served();
+    memory.assert_grew_less_than(IDLE_CONNECTIONS as u64 * IDLE_BYTES_MAX + OVERHEAD_BYTES_MAX);
 }
 
-fn idle(cluster: &Cluster, beside: &mut BackgroundClient) {
+fn idle(cluster: &Cluster, background: &mut BackgroundClient) {
     let ports = [25, 587, 110].map(|port| cluster.port(1, port));
     let address = |number: usize| {
         let of_address = u8::try_from(number / IDLE_PER_ADDRESS).expect("few addresses");
         Ipv4Addr::new(127, 0, 1, of_address)
     };
-    let mut open = Vec::with_capacity(IDLE);
-    for number in 0..IDLE {
-        let (line, stream) = greeted(address(number), ports[number % ports.len()]);
+    let mut open = Vec::with_capacity(IDLE_CONNECTIONS);
+    for number in 0..IDLE_CONNECTIONS {
+        let (line, stream) = connect_and_read_greeting(address(number), ports[number % ports.len()]);
         assert!(
             line.starts_with("220 ") || line.starts_with("+OK"),
             "number {number} is told {line:?}"
         );
         open.push(stream);
     }
-    beside.wait_for_rounds(3);
+    background.wait_for_rounds(3);
     // Exceed the limit of one address. Use the last one, since on a slow machine the first connections have timed out by now.
-    let full = address(IDLE - 1);
-    let more: Vec<_> = (0..100).map(|_| greeted(full, ports[0])).collect();
+    let saturated_address = address(IDLE_CONNECTIONS - 1);
+    let more: Vec<_> = (0..100)
+        .map(|_| connect_and_read_greeting(saturated_address, ports[0]))
+        .collect();
     let refused = more.iter().filter(|(line, _)| line.starts_with("421 ")).count();
     assert!(refused >= 40, "{refused} of 100 more were refused");
 }
 
 fn flood(cluster: &Cluster) {
-    let (bad, good) = (Ipv4Addr::new(127, 0, 2, 1), Ipv4Addr::new(127, 0, 2, 2));
+    let (flooding_address, normal_address) = (Ipv4Addr::new(127, 0, 2, 1), Ipv4Addr::new(127, 0, 2, 2));
     let port = cluster.port(1, 143);
-    let begun = Instant::now();
+    let started = Instant::now();
     let flooding: Vec<_> = (0..4)
         .map(|_| {
             thread::spawn(move || {
                 let (mut admitted, mut refused) = (0_usize, 0);
-                while refused < FLOOD / 4 {
-                    match greeted(bad, port).0 {
+                while refused < FLOOD_REJECTIONS / 4 {
+                    match connect_and_read_greeting(flooding_address, port).0 {
                         line if line.starts_with("* OK") => admitted += 1,
                         line if line.starts_with("* BYE") => refused += 1,
                         line => panic!("it is turned away with {line:?}"),
                     }
                     assert!(
-                        begun.elapsed() < PATIENCE,
+                        started.elapsed() < WAIT_TIMEOUT,
                         "it is let in all the time: {admitted} times, not {refused}"
                     );
                 }
@@ -116,7 +118,7 @@ fn flood(cluster: &Cluster) {
     while flooding.iter().any(|thread| !thread.is_finished()) {
         // Stay within this address's own limit.
         if served < 200 {
-            let (line, _) = greeted(good, port);
+            let (line, _) = connect_and_read_greeting(normal_address, port);
             assert!(line.starts_with("* OK"), "another address is told {line:?}");
             served += 1;
         } else {
@@ -127,12 +129,12 @@ fn flood(cluster: &Cluster) {
         .into_iter()
         .map(|thread| thread.join().expect("it does not panic"))
         .sum();
-    let took = begun.elapsed();
+    let took = started.elapsed();
     println!(
         "{} connections of one address within {took:?}, {admitted} let in",
-        FLOOD + admitted
+        FLOOD_REJECTIONS + admitted
     );
-    let allowed = AT_ONCE + PER_SECOND * took.as_secs_f64() + 1.0;
+    let allowed = CONNECTIONS_PER_CLIENT_MAX + CONNECTIONS_PER_CLIENT_PER_SECOND * took.as_secs_f64() + 1.0;
     assert!(served > 0);
     #[expect(clippy::cast_precision_loss, reason = "thousands")]
     let admitted = admitted as f64;
@@ -140,49 +142,49 @@ fn flood(cluster: &Cluster) {
 }
 
 /// A POP3 session that was just sent the only message of an account, and has not read it.
-fn retrieving(cluster: &Cluster, user: &str) -> TcpStream {
-    let (greeting, mut stream) = greeted(Ipv4Addr::LOCALHOST, cluster.port(1, 110));
+fn start_retrieval(cluster: &Cluster, user: &str) -> TcpStream {
+    let (greeting, mut stream) = connect_and_read_greeting(Ipv4Addr::LOCALHOST, cluster.port(1, 110));
     assert!(greeting.starts_with("+OK"), "{greeting:?}");
     for command in [format!("USER {user}"), "PASS demo".to_owned(), "RETR 1".to_owned()] {
         write!(stream, "{command}\r\n").expect("it is taken");
-        let mut said = Vec::new();
-        while !said.ends_with(b"\r\n") {
+        let mut reply = Vec::new();
+        while !reply.ends_with(b"\r\n") {
             let mut octet = [0];
             stream.read_exact(&mut octet).expect("it answers");
-            said.extend(octet);
+            reply.extend(octet);
         }
         assert!(
-            said.starts_with(b"+OK"),
+            reply.starts_with(b"+OK"),
             "{command}: {:?}",
-            String::from_utf8_lossy(&said)
+            String::from_utf8_lossy(&reply)
         );
     }
     stream
 }
 
 /// A TLS session through a helper program that receives no more than the test reads from it.
-struct OverTls {
+struct TlsSession {
     program: Child,
     said: BufReader<ChildStdout>,
 }
 
-impl OverTls {
+impl TlsSession {
     fn connect(cluster: &Cluster, port: u16) -> Self {
-        let at = format!("127.0.0.1:{}", cluster.port(1, port));
+        let address = format!("127.0.0.1:{}", cluster.port(1, port));
         let mut program = Command::new("openssl");
-        program.args(["s_client", "-quiet", "-connect", &at]);
+        program.args(["s_client", "-quiet", "-connect", &address]);
         program
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::null());
         let mut program = program.spawn().expect("openssl runs");
-        let said = BufReader::with_capacity(512, program.stdout.take().expect("a pipe"));
-        Self { program, said }
+        let output = BufReader::with_capacity(512, program.stdout.take().expect("a pipe"));
+        Self { program, said: output }
     }
 
     fn send(&mut self, octets: &[u8]) {
-        let mut told = self.program.stdin.as_ref().expect("a pipe");
-        told.write_all(octets).expect("it is taken");
+        let mut stdin = self.program.stdin.as_ref().expect("a pipe");
+        stdin.write_all(octets).expect("it is taken");
     }
 
     /// Reads up to a line that begins with `start`.
@@ -201,7 +203,7 @@ impl OverTls {
     }
 }
 
-impl Drop for OverTls {
+impl Drop for TlsSession {
     fn drop(&mut self) {
         let _ = self.program.kill();
         let _ = self.program.wait();
@@ -234,56 +236,56 @@ fn slow_clients_on_every_port_do_not_block_others() {
         assert!(reader.command("SELECT INBOX").starts_with("OK"));
         reader.send(b"t FETCH 1 BODY.PEEK[]\r\n").expect("it is taken");
     }
-    let mut popper = retrieving(&cluster, "user1@demo.test");
-    let (mut over_tls, mut typing) = (OverTls::connect(&cluster, 993), OverTls::connect(&cluster, 993));
+    let mut pop3_reader = start_retrieval(&cluster, "user1@demo.test");
+    let (mut over_tls, mut slow_writer) = (TlsSession::connect(&cluster, 993), TlsSession::connect(&cluster, 993));
     over_tls.read_up_to("* OK");
     for command in ["LOGIN user1@demo.test demo", "SELECT INBOX"] {
         over_tls.send(format!("t {command}\r\n").as_bytes());
         over_tls.read_up_to("t OK");
     }
     over_tls.send(b"t FETCH 1 BODY.PEEK[]\r\n");
-    let mut beside = BackgroundClient::start(&cluster, 1);
-    let begun = Instant::now();
-    while begun.elapsed() < OBSERVATION_PERIOD {
+    let mut background = BackgroundClient::start(&cluster, 1);
+    let started = Instant::now();
+    while started.elapsed() < OBSERVATION_PERIOD {
         for stream in &mut slow {
             // The server may close the connection.
             let _ = stream.write(b"a");
         }
         readers.iter_mut().for_each(RawImap::read_one);
-        popper.read_exact(&mut [0]).expect("there is more");
+        pop3_reader.read_exact(&mut [0]).expect("there is more");
         over_tls.read_one();
-        typing.send(b"a");
-        beside.wait_for_rounds(1);
+        slow_writer.send(b"a");
+        background.wait_for_rounds(1);
         thread::sleep(Duration::from_secs(1));
     }
-    beside.stop_and_assert_served();
+    background.stop_and_assert_served();
     memory.assert_grew_less_than(OVERHEAD_BYTES_MAX);
 }
 
 /// Tries a wrong password over POP3, and returns the reply.
 fn guess(port: u16, from: Ipv4Addr, user: &str) -> String {
-    let (line, mut stream) = greeted(from, port);
+    let (line, mut stream) = connect_and_read_greeting(from, port);
     assert!(line.starts_with("+OK"), "{line:?}");
     // A repeated password would not count as another failure.
     let password = stream.local_addr().expect("the stream is connected");
     write!(stream, "USER {user}\r\nPASS {password}\r\n").expect("it is taken");
-    let mut said = String::new();
-    while said.matches('\n').count() < 2 {
+    let mut reply = String::new();
+    while reply.matches('\n').count() < 2 {
         let mut octets = [0; 256];
         let len = stream.read(&mut octets).expect("the node replies");
-        assert!(len > 0, "it ends after {said:?}");
-        said += &String::from_utf8_lossy(&octets[..len]);
+        assert!(len > 0, "it ends after {reply:?}");
+        reply += &String::from_utf8_lossy(&octets[..len]);
     }
-    assert!(said.contains("-ERR"), "{said:?}");
-    said
+    assert!(reply.contains("-ERR"), "{reply:?}");
+    reply
 }
 
 #[test]
 fn password_guessing_is_throttled_without_locking_out_the_owner() {
     let cluster = Cluster::start(SINGLE_NODE);
     let port = cluster.port(1, 110);
-    let beside = BackgroundClient::start(&cluster, 1);
-    let begun = Instant::now();
+    let background = BackgroundClient::start(&cluster, 1);
+    let started = Instant::now();
     // Guess one account from five networks, and unknown names from a sixth.
     let mut guessing: Vec<_> = (1..=5)
         .map(|number| {
@@ -307,10 +309,10 @@ fn password_guessing_is_throttled_without_locking_out_the_owner() {
     }
     networks.join().expect("its guesses are answered");
     // Of 26 failures of a network, those past the twentieth wait for 0.25, 0.5, 1, 2 and 4 seconds.
-    let took = begun.elapsed();
+    let took = started.elapsed();
     assert!(took >= Duration::from_secs(7), "26 guesses took {took:?}");
     assert!(log_ins > 0);
-    beside.stop_and_assert_served();
+    background.stop_and_assert_served();
 }
 
 #[test]
@@ -318,32 +320,32 @@ fn parallel_password_guessing_is_throttled_and_the_owner_can_log_in() {
     let cluster = Cluster::start(SINGLE_NODE);
     let (port, user) = (cluster.port(1, 110), "user1@demo.test");
     drop(RawImap::log_in(&cluster, 1, user));
-    let begun = Instant::now();
+    let started = Instant::now();
     let from = |number: u8| Ipv4Addr::new(127, 0, 4, number);
-    let guessing: Vec<_> = (0..GUESSERS * GUESSING_ADDRESSES)
+    let guessing: Vec<_> = (0..GUESSERS_PER_ADDRESS * GUESSING_ADDRESSES)
         .map(|number| {
             let from = from(number % GUESSING_ADDRESSES);
             thread::spawn(move || {
-                let mut looked_at = 0;
-                while begun.elapsed() < GUESSING_DURATION {
-                    looked_at += u32::from(guess(port, from, user).contains("[AUTH]"));
+                let mut checked_guesses = 0;
+                while started.elapsed() < GUESSING_DURATION {
+                    checked_guesses += u32::from(guess(port, from, user).contains("[AUTH]"));
                 }
-                looked_at
+                checked_guesses
             })
         })
         .collect();
-    while begun.elapsed() < GUESSING_DURATION {
+    while started.elapsed() < GUESSING_DURATION {
         drop(RawImap::log_in(&cluster, 1, user));
     }
-    let looked_at = guessing
+    let checked_guesses = guessing
         .into_iter()
         .map(|thread| thread.join().expect("its guesses are answered"));
-    let looked_at: u32 = looked_at.sum();
+    let checked_guesses: u32 = checked_guesses.sum();
     // A network's first twenty failures are free. After that, eight guesses at a time eventually wait for eight seconds.
-    let seconds = u32::try_from(begun.elapsed().as_secs()).expect("seconds");
+    let seconds = u32::try_from(started.elapsed().as_secs()).expect("seconds");
     let allowed = u32::from(GUESSING_ADDRESSES) * (20 + 3 * 8 + seconds);
     assert!(
-        looked_at <= allowed,
-        "{looked_at} guesses in {seconds} s, where {allowed} are allowed"
+        checked_guesses <= allowed,
+        "{checked_guesses} guesses in {seconds} s, where {allowed} are allowed"
     );
 }

@@ -10,24 +10,24 @@ use std::thread;
 use std::time::Instant;
 
 use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 
 use super::support::{BackgroundClient, RawImap};
 
-const THREE: Shape = Shape {
+const THREE_NODES: Shape = Shape {
     nodes: 3,
     shelves: 1,
     groups: 1,
     accounts: 3,
 };
 /// Runs a program with the directory in `$0` replaced by a small file system with the same files.
-const SMALL: &str = r#"was="$0.was" && mkdir "$was" && mount --bind "$0" "$was" &&
+const SMALL_FS_WRAPPER: &str = r#"was="$0.was" && mkdir "$was" && mount --bind "$0" "$was" &&
     mount -t tmpfs -o size=512m small "$0" && cp -a "$was/." "$0" && exec "$@""#;
 
 /// Runs a program with the state directory in `$0` replaced by a full file system with the same files and shelves. The pid file,
 /// which a clean shutdown removes, would otherwise free space for the next one.
-const FULL: &str = r#"was="$0.was" && mkdir "$was" && mount --bind "$0" "$was" && mount -t tmpfs -o size=64m small "$0" &&
+const FULL_FS_WRAPPER: &str = r#"was="$0.was" && mkdir "$was" && mount --bind "$0" "$was" && mount -t tmpfs -o size=64m small "$0" &&
     for file in "$was"/*; do
         here="$0/${file##*/}"
         case "$here" in
@@ -40,7 +40,7 @@ const FULL: &str = r#"was="$0.was" && mkdir "$was" && mount --bind "$0" "$was" &
     exec "$@""#;
 
 /// Returns the path by which this process reaches a file in a node's own mount namespace.
-fn seen_by(pid: impl Display, file: &Path) -> PathBuf {
+fn path_in_namespace(pid: impl Display, file: &Path) -> PathBuf {
     let root = PathBuf::from(format!("/proc/{pid}/root"));
     root.join(file.strip_prefix("/").expect("it is absolute"))
 }
@@ -52,7 +52,7 @@ struct Rig {
 impl Rig {
     /// Creates a cluster whose nodes, once restarted, use the production thresholds for full shelves instead of the demo's.
     fn new() -> Self {
-        let cluster = Cluster::start(THREE);
+        let cluster = Cluster::start(THREE_NODES);
         let path = cluster.dir().join("cluster.toml");
         let file = fs::read_to_string(&path).expect("the cluster file exists");
         let usual = file.replace("shelf_full_percent = 99", "shelf_full_percent = 95");
@@ -65,7 +65,7 @@ impl Rig {
     fn shrink(&mut self, node: u16) {
         let shelf = self.cluster.node_dir(node).join("shelf1");
         self.cluster.kill(node);
-        let wrapper = ["unshare", "--mount", "--map-root-user", "sh", "-c", SMALL].map(OsStr::new);
+        let wrapper = ["unshare", "--mount", "--map-root-user", "sh", "-c", SMALL_FS_WRAPPER].map(OsStr::new);
         let wrapper = [&wrapper[..], &[shelf.as_os_str()]].concat();
         self.cluster.start_node_under(node, &wrapper);
         self.cluster.wait_until_up(node);
@@ -74,16 +74,16 @@ impl Rig {
     /// The file that fills a node's shelf. It is foreign data, as when backups land on the wrong disk.
     fn filler(&self, node: u16) -> PathBuf {
         let shelf = self.cluster.node_dir(node).join("shelf1");
-        seen_by(self.cluster.pid(node), &shelf.join("backup.tar"))
+        path_in_namespace(self.cluster.pid(node), &shelf.join("backup.tar"))
     }
 
     /// Fills a node's shelf to `percent`.
     fn fill(&self, node: u16, percent: u64) {
         let filler = self.filler(node);
         let dir = filler.parent().expect("the filler is in a directory");
-        let room = nix::sys::statvfs::statvfs(dir).expect("the file system is mounted");
-        let (all, free) = (room.blocks(), room.blocks_free());
-        let bytes = (free - all * (100 - percent) / 100) * room.fragment_size();
+        let stats = nix::sys::statvfs::statvfs(dir).expect("the file system is mounted");
+        let (total, free) = (stats.blocks(), stats.blocks_free());
+        let bytes = (free - total * (100 - percent) / 100) * stats.fragment_size();
         let written = fs::write(&filler, vec![0; usize::try_from(bytes).expect("a few hundred MB")]);
         match written.map_err(|error| error.kind()) {
             // The node's own writes have used the remaining space.
@@ -98,7 +98,7 @@ impl Rig {
 
     /// Waits until the operator's tool says that a node's shelf is full.
     fn wait_until_full(&self, node: u16) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         loop {
             let (status, code) = self.cluster.status();
             let reason = &status["nodes"][usize::from(node) - 1]["shelves"][0]["reason"];
@@ -106,7 +106,7 @@ impl Rig {
                 return;
             }
             assert!(Instant::now() < deadline, "n{node} is not said to be full: {status:#}");
-            thread::sleep(LOOK_EVERY);
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
@@ -119,7 +119,7 @@ impl Rig {
 
     /// Delivers until the outcome is the wanted one. Nodes check their shelves only every few seconds.
     fn deliver_until(&self, what: &str, is_wanted: impl Fn(&Result<(), ClientError>) -> bool) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         loop {
             let outcome = self.deliver();
             if is_wanted(&outcome) {
@@ -129,17 +129,17 @@ impl Rig {
                 Instant::now() < deadline,
                 "{what}: the last delivery came to {outcome:?}"
             );
-            thread::sleep(LOOK_EVERY);
+            thread::sleep(POLL_INTERVAL);
         }
     }
 }
 
 #[test]
 fn full_system_disk_keeps_shelves_in_use_and_reports_refused_new_ones() {
-    let mut cluster = Cluster::start(THREE);
+    let mut cluster = Cluster::start(THREE_NODES);
     cluster.kill(3);
     let state_dir = cluster.node_dir(3);
-    let wrapper = ["unshare", "--mount", "--map-root-user", "sh", "-c", FULL].map(OsStr::new);
+    let wrapper = ["unshare", "--mount", "--map-root-user", "sh", "-c", FULL_FS_WRAPPER].map(OsStr::new);
     cluster.start_node_under(3, &[&wrapper[..], &[state_dir.as_os_str()]].concat());
     cluster.wait_until_up(3);
     cluster.wait_for_shelf(3, 1, &["suspect", "healthy"]);
@@ -158,20 +158,20 @@ fn full_system_disk_keeps_shelves_in_use_and_reports_refused_new_ones() {
         String::from_utf8_lossy(&added.stderr).contains("not in use yet"),
         "{added:?}"
     );
-    let says = |words: &[&str]| {
-        let look = || {
+    let wait_for_reason = |phrases: &[&str]| {
+        let poll = || {
             let (status, code) = cluster.status();
             let reason = status["nodes"][2]["reason"].as_str().unwrap_or_default();
-            let is_so = code == Some(3) && words.iter().all(|words| reason.contains(words));
-            is_so.then_some(()).ok_or(status)
+            let is_reported = code == Some(3) && phrases.iter().all(|phrases| reason.contains(phrases));
+            is_reported.then_some(()).ok_or(status)
         };
-        retry_while_temporary(|_| true, look).expect("the status names shelf and cause");
+        retry_while_temporary(|_| true, poll).expect("the status names shelf and cause");
     };
-    says(&["does not use shelf new", "inventory.toml", "No space left"]);
+    wait_for_reason(&["does not use shelf new", "inventory.toml", "No space left"]);
     fs::write(cluster.file(), &text).expect("it can be written");
     let pid = cluster.status().0["nodes"][2]["pid"].take();
-    fs::remove_file(seen_by(pid, &state_dir.join("core"))).expect("it fills the disk");
-    says(&["does not use shelf new", "on its machine lacks"]);
+    fs::remove_file(path_in_namespace(pid, &state_dir.join("core"))).expect("it fills the disk");
+    wait_for_reason(&["does not use shelf new", "on its machine lacks"]);
     fs::write(cluster.file(), format!("{text}\n{table}")).expect("it can be written");
     cluster.wait_for_shelf(3, 2, &["healthy"]);
     retry_while_temporary(
@@ -189,11 +189,11 @@ fn completely_full_shelf_stops_and_resumes_when_space_is_freed() {
     let mut rig = Rig::new();
     rig.shrink(2);
     rig.cluster.wait_for_leaders();
-    let beside = BackgroundClient::start(&rig.cluster, 1);
+    let background = BackgroundClient::start(&rig.cluster, 1);
     rig.fill(2, 100);
     // The space reserved for the shelf's log is freed when the shelf stops, and may be enough for it to resume.
     rig.cluster.wait_for_shelf(2, 1, &["full", "suspect"]);
-    beside.stop_and_assert_served();
+    background.stop_and_assert_served();
     rig.empty(2);
     rig.cluster.wait_for_shelf(2, 1, &["suspect", "healthy"]);
     // From here on, every commit needs the shelf of n2.
@@ -222,12 +222,12 @@ fn full_shelves_reject_new_mail_but_allow_deletion() {
     rig.deliver_until("two of three shelves are full", no_space);
     rig.wait_until_full(3);
     let mut session = RawImap::log_in(&rig.cluster, 1, "user1@demo.test");
-    let end = session.command("APPEND INBOX {6+}\r\na: b\r\n");
-    assert!(end.starts_with("NO [UNAVAILABLE] there is no space"), "{end}");
-    let end = session.command(&format!("APPEND INBOX {{3000000+}}\r\n{}", "a: b\r\n".repeat(500_000)));
+    let reply = session.command("APPEND INBOX {6+}\r\na: b\r\n");
+    assert!(reply.starts_with("NO [UNAVAILABLE] there is no space"), "{reply}");
+    let reply = session.command(&format!("APPEND INBOX {{3000000+}}\r\n{}", "a: b\r\n".repeat(500_000)));
     assert!(
-        end.starts_with("NO [UNAVAILABLE] there is no space"),
-        "a large one: {end}"
+        reply.starts_with("NO [UNAVAILABLE] there is no space"),
+        "a large one: {reply}"
     );
     for command in [
         "SELECT INBOX",
@@ -238,20 +238,20 @@ fn full_shelves_reject_new_mail_but_allow_deletion() {
         session
             .send(format!("t {command}\r\n").as_bytes())
             .expect("it is taken");
-        let end = loop {
+        let reply = loop {
             let line = session.line();
-            if let Some(end) = line.strip_prefix("t ") {
-                break end.to_owned();
+            if let Some(reply) = line.strip_prefix("t ") {
+                break reply.to_owned();
             }
         };
-        assert!(end.starts_with("OK"), "{command}: {end}");
+        assert!(reply.starts_with("OK"), "{command}: {reply}");
     }
     // Mail retained for undelete is dropped to free space.
-    let told = || {
+    let is_reported = || {
         let events = rig.cluster.tool_json(&["events"]).to_string();
         events.contains("deleted-dropped").then_some(()).ok_or(events)
     };
-    retry_while_temporary(|_| true, told).expect("the leader says that it drops deleted mail");
+    retry_while_temporary(|_| true, is_reported).expect("the leader says that it drops deleted mail");
     let account = rig.cluster.tool_json(&["account", "show", "user1@demo.test"]);
     assert_eq!(account["deleted_messages"], 0);
 
@@ -269,8 +269,8 @@ fn restore_is_refused_before_a_remote_shelf_would_drop_deleted_mail() {
     rig.cluster.start_node(1);
     rig.cluster.wait_until_up(1);
     rig.cluster.wait_for_leaders();
-    let (cluster, place) = (&rig.cluster, rig.cluster.dir().with_file_name("archive"));
-    let place = place.to_str().expect("UTF-8");
+    let (cluster, destination) = (&rig.cluster, rig.cluster.dir().with_file_name("archive"));
+    let destination = destination.to_str().expect("UTF-8");
     let users = [("user1@demo.test", 12 << 20), ("user2@demo.test", 1)];
     let mut sessions = users.map(|(user, bytes)| {
         let mut imap = Imap::log_in(cluster.port(1, 143), user, "demo").expect("logs in");
@@ -280,7 +280,7 @@ fn restore_is_refused_before_a_remote_shelf_would_drop_deleted_mail() {
         imap
     });
     assert_eq!(
-        cluster.tool_json(&["backup", "run", "--to", place])["is_complete"],
+        cluster.tool_json(&["backup", "run", "--to", destination])["is_complete"],
         true
     );
     let at = jiff::Timestamp::now().to_string();
@@ -288,16 +288,22 @@ fn restore_is_refused_before_a_remote_shelf_would_drop_deleted_mail() {
         imap.untagged("DELETE Old").expect("it goes");
         assert!(cluster.tool(&["mailbox", "forget", user, "--all"]).status.success());
     }
-    let restore = |more: &[&str]| {
-        let output = cluster.tool(&[&["backup", "restore", place, "--at", &at, "--accept-gap"], more].concat());
-        let said = [output.stdout, output.stderr].concat();
-        (output.status.code(), String::from_utf8(said).expect("UTF-8"))
+    let restore = |extra_args: &[&str]| {
+        let output = cluster.tool(
+            &[
+                &["backup", "restore", destination, "--at", &at, "--accept-gap"],
+                extra_args,
+            ]
+            .concat(),
+        );
+        let text = [output.stdout, output.stderr].concat();
+        (output.status.code(), String::from_utf8(text).expect("UTF-8"))
     };
     let dry_run = ["--account", users[0].0, "--dry-run"];
-    let (status, said) = restore(&dry_run);
+    let (status, text) = restore(&dry_run);
     assert!(
-        status == Some(0) && said.contains("needs up to 24.0 MiB on each shelf"),
-        "{said}"
+        status == Some(0) && text.contains("needs up to 24.0 MiB on each shelf"),
+        "{text}"
     );
 
     // 2% of 512 MiB are left below the threshold.
@@ -307,13 +313,13 @@ fn restore_is_refused_before_a_remote_shelf_would_drop_deleted_mail() {
             .filter(|(status, _)| *status == Some(1))
             .ok_or("it still fits")
     };
-    let (_, said) = retry_while_temporary(|_| true, refused).expect("the node measures its shelf");
-    assert!(said.contains("24.0 MiB on shelf n2/shelf1"), "{said}");
+    let (_, text) = retry_while_temporary(|_| true, refused).expect("the node measures its shelf");
+    assert!(text.contains("24.0 MiB on shelf n2/shelf1"), "{text}");
     assert_eq!(restore(&dry_run[..2]).0, Some(1));
-    let (status, said) = restore(&["--all-accounts", "--in-place"]);
+    let (status, text) = restore(&["--all-accounts", "--in-place"]);
     assert!(
-        status == Some(3) && said.contains("user2@demo.test has 1 message"),
-        "{said}"
+        status == Some(3) && text.contains("user2@demo.test has 1 message"),
+        "{text}"
     );
     assert!(sessions[0].select("Old").is_err());
 

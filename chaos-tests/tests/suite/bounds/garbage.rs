@@ -11,11 +11,11 @@ use super::support::{BackgroundClient, MAIL_PORTS, Memory, RawImap, SINGLE_NODE,
 /// Maximum node memory growth in bytes, for the logins and write buffers of the well-behaved client.
 const OVERHEAD_BYTES_MAX: u64 = 192 << 20;
 /// Length of an overlong command line.
-const LONG: usize = 10 << 20;
+const LONG_LINE_BYTES: usize = 10 << 20;
 /// Overlong lines in flight to one port. Buffering them would exceed the node's memory limit.
-const AT_ONCE: usize = 32;
+const LONG_LINE_CONCURRENCY: usize = 32;
 
-const _: () = assert!((AT_ONCE * LONG) as u64 > OVERHEAD_BYTES_MAX);
+const _: () = assert!((LONG_LINE_CONCURRENCY * LONG_LINE_BYTES) as u64 > OVERHEAD_BYTES_MAX);
 
 #[test]
 fn garbage_on_any_port_at_worst_closes_the_connection() {
@@ -24,10 +24,10 @@ fn garbage_on_any_port_at_worst_closes_the_connection() {
         nodes: 3,
         ..SINGLE_NODE
     });
-    let beside = BackgroundClient::start(&cluster, 1);
+    let background = BackgroundClient::start(&cluster, 1);
     let memory = Memory::of(&cluster, 1);
     let mut random = StdRng::seed_from_u64(1);
-    let bad = Ipv4Addr::new(127, 0, 0, 2);
+    let source_address = Ipv4Addr::new(127, 0, 0, 2);
     let tcp = MAIL_PORTS.into_iter().map(|(port, _)| port).chain([90, 91]);
     for port in tcp.map(|port| cluster.port(1, port)) {
         for kind in 0..20 {
@@ -40,7 +40,7 @@ fn garbage_on_any_port_at_worst_closes_the_connection() {
                 _ => b"",
             };
             octets.splice(..0, start.iter().copied());
-            let mut stream = connect_from(bad, port).expect("the node listens");
+            let mut stream = connect_from(source_address, port).expect("the node listens");
             // The server may close the connection early.
             let _ = stream.write_all(&octets);
             drop(stream);
@@ -48,7 +48,7 @@ fn garbage_on_any_port_at_worst_closes_the_connection() {
     }
     udp(cluster.port(1, 900), &mut random);
     // The first node can still reach the others, since each of its deliveries needs a majority.
-    beside.stop_and_assert_served();
+    background.stop_and_assert_served();
     cluster.wait_until_fully_replicated();
     memory.assert_grew_less_than(OVERHEAD_BYTES_MAX);
 }
@@ -74,13 +74,13 @@ fn udp(port: u16, random: &mut StdRng) {
 #[test]
 fn ten_megabyte_command_line_is_rejected_without_buffering() {
     let cluster = Cluster::start(SINGLE_NODE);
-    let beside = BackgroundClient::start(&cluster, 1);
+    let background = BackgroundClient::start(&cluster, 1);
     let memory = Memory::of(&cluster, 1);
     for (port, _) in MAIL_PORTS.into_iter().filter(|(_, is_secure)| !is_secure) {
         let connect = |_| connect_from(Ipv4Addr::new(127, 0, 0, 2), cluster.port(1, port)).expect("the node listens");
-        let mut streams: Vec<_> = (0..AT_ONCE).map(connect).collect();
+        let mut streams: Vec<_> = (0..LONG_LINE_CONCURRENCY).map(connect).collect();
         let piece = [b'x'; 64 << 10];
-        for _ in 0..LONG / piece.len() {
+        for _ in 0..LONG_LINE_BYTES / piece.len() {
             for stream in &mut streams {
                 // The server may close the connection early.
                 let _ = stream.write_all(&piece);
@@ -88,22 +88,22 @@ fn ten_megabyte_command_line_is_rejected_without_buffering() {
         }
         for mut stream in streams {
             let _ = stream.write_all(b"\r\nQUIT\r\n");
-            let said = String::from_utf8_lossy(&read_to_close(&mut stream)).into_owned();
+            let replies = String::from_utf8_lossy(&read_to_close(&mut stream)).into_owned();
             let refused = ["\n500 ", "\n-ERR", "\n* BYE"]
                 .iter()
-                .any(|refusal| said.contains(refusal));
+                .any(|refusal| replies.contains(refusal));
             // If the server closed with unread input, the kernel may discard its reply.
-            assert!(refused || port == 143, "port {port} says {said:?}");
+            assert!(refused || port == 143, "port {port} says {replies:?}");
         }
     }
-    beside.stop_and_assert_served();
+    background.stop_and_assert_served();
     memory.assert_grew_less_than(OVERHEAD_BYTES_MAX);
 }
 
 #[test]
 fn announced_but_unsent_literals_use_little_memory() {
     let cluster = Cluster::start(SINGLE_NODE);
-    let beside = BackgroundClient::start(&cluster, 1);
+    let background = BackgroundClient::start(&cluster, 1);
     let memory = Memory::of(&cluster, 1);
     let mut waiting = Vec::new();
     for number in 0..200 {
@@ -129,7 +129,7 @@ fn announced_but_unsent_literals_use_little_memory() {
         assert!(answer.starts_with('+'), "{answer:?}");
         session.send(b"Subject: never whole\r\n").expect("it is taken");
     }
-    beside.stop_and_assert_served();
+    background.stop_and_assert_served();
     memory.assert_grew_less_than(OVERHEAD_BYTES_MAX);
     drop(appending);
     let mut reader = RawImap::log_in(&cluster, 1, "user1@demo.test");

@@ -15,27 +15,35 @@ const HEADER_BYTES: usize = 50_000_000;
 #[test]
 fn deeply_nested_message_and_50_mb_header_are_handled_normally() {
     let cluster = Cluster::start(SINGLE_NODE);
-    let beside = BackgroundClient::start(&cluster, 1);
+    let background = BackgroundClient::start(&cluster, 1);
     let memory = Memory::of(&cluster, 1);
     let (nested, long) = (nested(1_000), long_header());
     for message in [&nested, &long] {
         let to = ["user1@demo.test".to_owned()];
-        let taken = retry_while_temporary(ClientError::is_temporary, || {
+        let accepted = retry_while_temporary(ClientError::is_temporary, || {
             let mut sender = Smtp::connect(cluster.port(1, 24), SmtpProtocol::Lmtp)?;
             sender.deliver("somebody@client.example", &to, message).remove(0)
         });
-        taken.expect("it is taken");
+        accepted.expect("it is taken");
     }
     let mut reader = Imap::log_in(cluster.port(1, 143), "user1@demo.test", "demo").expect("login succeeds");
     assert_eq!(reader.select("INBOX").expect("is there").exists, 2);
     for (uid, sent) in [("1", &nested), ("2", &long)] {
-        let whole = reader.fetch(uid, "BODY.PEEK[]").expect("the message exists").remove(0).octets;
+        let whole = reader
+            .fetch(uid, "BODY.PEEK[]")
+            .expect("the message exists")
+            .remove(0)
+            .octets;
         assert!(whole.ends_with(sent), "message {uid} is not what was sent");
-        let text = reader.fetch(uid, "BODY.PEEK[TEXT]").expect("the message exists").remove(0).octets;
+        let text = reader
+            .fetch(uid, "BODY.PEEK[TEXT]")
+            .expect("the message exists")
+            .remove(0)
+            .octets;
         let body = sent.windows(4).position(|end| end == b"\r\n\r\n").expect("a body") + 4;
         assert!(text == sent[body..], "the text of message {uid} is not what was sent");
     }
-    beside.stop_and_assert_served();
+    background.stop_and_assert_served();
     memory.assert_grew_less_than(NODE_BYTES_MAX);
 }
 

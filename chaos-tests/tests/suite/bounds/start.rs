@@ -7,20 +7,20 @@ use std::path::Path;
 use std::thread;
 use std::time::Instant;
 
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use rcgen::{CertificateParams, KeyPair, date_time_ymd};
 
 use super::support::BackgroundClient;
 
-const THREE: Shape = Shape {
+const THREE_NODES: Shape = Shape {
     nodes: 3,
     shelves: 1,
     groups: 1,
     accounts: 3,
 };
 /// Runs a program with the directory in `$0` read-only, regardless of the user's permissions.
-const READ_ONLY: &str = r#"mount --bind "$0" "$0" && mount -o remount,ro,bind "$0" && exec "$@""#;
+const READ_ONLY_WRAPPER: &str = r#"mount --bind "$0" "$0" && mount -o remount,ro,bind "$0" && exec "$@""#;
 
 /// A cluster of which the third node is down.
 struct Rig {
@@ -30,32 +30,35 @@ struct Rig {
 impl Rig {
     fn assert_start_fails(&mut self, file: &str, parts: &[&str]) {
         let file = self.cluster.dir().join(file);
-        let said = self.cluster.run_failing_node(3, &file);
+        let output = self.cluster.run_failing_node(3, &file);
         for part in parts {
-            assert!(said.contains(part), "{part:?} is not said:\n{said}");
+            assert!(output.contains(part), "{part:?} is not said:\n{output}");
         }
     }
 
     /// Waits until the operator's tool says that the third node's shelf cannot be used, and why.
-    fn wait_until_shelf_is_unusable(&self, why: &str) {
-        let deadline = Instant::now() + PATIENCE;
+    fn wait_until_shelf_is_unusable(&self, expected_reason: &str) {
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         loop {
             let shelf = self.cluster.wait_for_shelf(3, 1, &["link-down"]);
-            if shelf["reason"].as_str().is_some_and(|reason| reason.contains(why)) {
+            if shelf["reason"]
+                .as_str()
+                .is_some_and(|reason| reason.contains(expected_reason))
+            {
                 return;
             }
-            assert!(Instant::now() < deadline, "{why:?} is not said: {shelf}");
-            thread::sleep(LOOK_EVERY);
+            assert!(Instant::now() < deadline, "{expected_reason:?} is not said: {shelf}");
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
     /// Replaces one of the third node's files while `test` runs.
     fn with_file(&mut self, name: &str, contents: &[u8], test: impl FnOnce(&mut Self)) {
         let path = self.cluster.node_dir(3).join(name);
-        let right = fs::read(&path).expect("the bootstrap created the file");
+        let original = fs::read(&path).expect("the bootstrap created the file");
         fs::write(&path, contents).expect("writes");
         test(self);
-        fs::write(&path, right).expect("writes");
+        fs::write(&path, original).expect("writes");
     }
 
     fn file_of(&self, node: u16, name: &str) -> Vec<u8> {
@@ -66,38 +69,38 @@ impl Rig {
 #[test]
 fn startup_failure_reports_its_cause_and_other_nodes_keep_serving() {
     let mut rig = Rig {
-        cluster: Cluster::start(THREE),
+        cluster: Cluster::start(THREE_NODES),
     };
     rig.cluster.kill(3);
-    let beside = BackgroundClient::start(&rig.cluster, 1);
+    let background = BackgroundClient::start(&rig.cluster, 1);
     cluster_files(&mut rig);
     ports_in_use(&mut rig);
     shelves(&mut rig);
     certificates(&mut rig);
     rig.cluster.start_node(3);
     rig.cluster.wait_until_up(3);
-    beside.stop_and_assert_served();
+    background.stop_and_assert_served();
 }
 
 fn cluster_files(rig: &mut Rig) {
     rig.assert_start_fails("none.toml", &["none.toml", "No such file"]);
-    let odd = rig.cluster.dir().join("odd.toml");
-    fs::write(&odd, "[[node]\nname =").expect("writes");
+    let invalid_file = rig.cluster.dir().join("odd.toml");
+    fs::write(&invalid_file, "[[node]\nname =").expect("writes");
     rig.assert_start_fails("odd.toml", &["odd.toml:1", "docs/admin/cluster-file.md"]);
-    fs::write(&odd, b"[cluster]\nname = \"\xff\"").expect("writes");
+    fs::write(&invalid_file, b"[cluster]\nname = \"\xff\"").expect("writes");
     rig.assert_start_fails("odd.toml", &["odd.toml"]);
     let file = fs::read_to_string(rig.cluster.dir().join("cluster.toml")).expect("the cluster file exists");
     let (base, other) = (rig.cluster.port(3, 0), rig.cluster.port(2, 0));
     let clash = file.replace(&format!("base_port = {base}"), &format!("base_port = {other}"));
-    fs::write(&odd, clash).expect("writes");
+    fs::write(&invalid_file, clash).expect("writes");
     rig.assert_start_fails("odd.toml", &["node n2 is on 127.0.0.1 too", "its own base_port"]);
 }
 
 fn ports_in_use(rig: &mut Rig) {
-    let at = ("127.0.0.1", rig.cluster.port(3, 143));
-    let other = TcpListener::bind(at).expect("n3 is down");
-    let taken = format!("take the imap port 127.0.0.1:{}", at.1);
-    rig.assert_start_fails("cluster.toml", &[&taken, "another port"]);
+    let address = ("127.0.0.1", rig.cluster.port(3, 143));
+    let other = TcpListener::bind(address).expect("n3 is down");
+    let expected_error = format!("take the imap port 127.0.0.1:{}", address.1);
+    rig.assert_start_fails("cluster.toml", &[&expected_error, "another port"]);
     drop(other);
     let other = UdpSocket::bind(("127.0.0.1", rig.cluster.port(3, 900))).expect("n3 is down");
     let port = rig.cluster.port(3, 900).to_string();
@@ -137,7 +140,7 @@ fn shelves(rig: &mut Rig) {
     let events = rig.cluster.tool_json(&["events", "--shelf", "n3/shelf1"]).to_string();
     assert!(events.contains("an administrator has ended its probation"), "{events}");
     rig.cluster.kill(3);
-    let wrapper = ["unshare", "--mount", "--map-root-user", "sh", "-c", READ_ONLY].map(OsStr::new);
+    let wrapper = ["unshare", "--mount", "--map-root-user", "sh", "-c", READ_ONLY_WRAPPER].map(OsStr::new);
     let wrapper = [&wrapper[..], &[shelf.as_os_str()]].concat();
     rig.cluster.start_node_under(3, &wrapper);
     rig.cluster.wait_until_up(3);
@@ -179,6 +182,6 @@ fn certificates(rig: &mut Rig) {
 
 fn assert_logged(log: &Path, parts: &[&str]) {
     let log = fs::read_to_string(log).expect("there is a log");
-    let is_said = log.lines().any(|line| parts.iter().all(|part| line.contains(part)));
-    assert!(is_said, "{parts:?} is not said:\n{log}");
+    let is_logged = log.lines().any(|line| parts.iter().all(|part| line.contains(part)));
+    assert!(is_logged, "{parts:?} is not said:\n{log}");
 }

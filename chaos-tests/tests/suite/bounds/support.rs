@@ -10,7 +10,7 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE, REPLY_WITHIN};
+use chaos_tests::process::limits::{POLL_INTERVAL, REPLY_TIMEOUT, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, SockaddrIn, bind, connect, socket};
 use nix::unistd::Pid;
@@ -44,8 +44,8 @@ pub(crate) fn connect_from(address: Ipv4Addr, port: u16) -> io::Result<TcpStream
         &SockaddrIn::from(SocketAddrV4::new(Ipv4Addr::LOCALHOST, port)),
     )?;
     let stream = TcpStream::from(socket);
-    stream.set_read_timeout(Some(REPLY_WITHIN))?;
-    stream.set_write_timeout(Some(REPLY_WITHIN))?;
+    stream.set_read_timeout(Some(REPLY_TIMEOUT))?;
+    stream.set_write_timeout(Some(REPLY_TIMEOUT))?;
     Ok(stream)
 }
 
@@ -72,7 +72,7 @@ impl RawImap {
             end if end.starts_with("OK") => Ok(()),
             end => Err(ClientError::Refused(end)),
         };
-        retry_while_temporary(ClientError::is_temporary, log_in).expect("it lets in");
+        retry_while_temporary(ClientError::is_temporary, log_in).expect("login succeeds");
         session
     }
 
@@ -93,7 +93,8 @@ impl RawImap {
 
     /// The tagged reply to a command, without its tag.
     pub(crate) fn command(&mut self, command: &str) -> String {
-        self.send(format!("t {command}\r\n").as_bytes()).expect("it is taken");
+        self.send(format!("t {command}\r\n").as_bytes())
+            .expect("the command can be sent");
         self.tagged_reply()
     }
 
@@ -122,32 +123,35 @@ impl BackgroundClient {
     pub(crate) fn start(cluster: &Cluster, node: u16) -> Self {
         let ports = (cluster.port(node, 24), cluster.port(node, 143));
         let (stop, rounds) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicUsize::new(0)));
-        let of_thread = (stop.clone(), rounds.clone());
+        let thread_handles = (stop.clone(), rounds.clone());
         let thread = thread::spawn(move || {
-            while !of_thread.0.load(Ordering::SeqCst) {
+            while !thread_handles.0.load(Ordering::SeqCst) {
                 round(ports)?;
-                of_thread.1.fetch_add(1, Ordering::SeqCst);
+                thread_handles.1.fetch_add(1, Ordering::SeqCst);
             }
             Ok(())
         });
-        let mut beside = Self {
+        let mut client = Self {
             stop,
             rounds,
             thread: Some(thread),
         };
-        beside.wait_for_rounds(1);
-        beside
+        client.wait_for_rounds(1);
+        client
     }
 
     /// Waits for `rounds` more rounds.
     pub(crate) fn wait_for_rounds(&mut self, rounds: usize) {
-        let (deadline, wanted) = (Instant::now() + PATIENCE, self.rounds.load(Ordering::SeqCst) + rounds);
-        while self.rounds.load(Ordering::SeqCst) < wanted {
+        let (deadline, target_rounds) = (
+            Instant::now() + WAIT_TIMEOUT,
+            self.rounds.load(Ordering::SeqCst) + rounds,
+        );
+        while self.rounds.load(Ordering::SeqCst) < target_rounds {
             if self.thread.as_ref().is_none_or(JoinHandle::is_finished) {
                 return self.join();
             }
             assert!(Instant::now() < deadline, "a well-behaved client is held up");
-            thread::sleep(LOOK_EVERY);
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
@@ -195,18 +199,18 @@ pub(crate) struct Memory {
 impl Memory {
     pub(crate) fn of(cluster: &Cluster, node: u16) -> Self {
         let pid = cluster.pid(node);
-        let before = field(pid, "VmHWM:");
+        let before = status_field_bytes(pid, "VmHWM:");
         Self { pid, before }
     }
 
     /// Asserts that the peak memory grew by less than `bytes` since this value was created.
     pub(crate) fn assert_grew_less_than(&self, bytes: u64) {
-        let grown = field(self.pid, "VmHWM:").saturating_sub(self.before);
+        let grown = status_field_bytes(self.pid, "VmHWM:").saturating_sub(self.before);
         assert!(grown < bytes, "memory has grown by {} MiB", grown >> 20);
     }
 }
 
-fn field(pid: Pid, name: &str) -> u64 {
+fn status_field_bytes(pid: Pid, name: &str) -> u64 {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).expect("the node runs");
     let line = status.lines().find_map(|line| line.strip_prefix(name));
     let kib = line.and_then(|line| line.split_whitespace().next()?.parse::<u64>().ok());
@@ -215,15 +219,15 @@ fn field(pid: Pid, name: &str) -> u64 {
 
 /// Waits for the peer to close, and returns what it sent before that or before the client's timeout.
 pub(crate) fn read_to_close(stream: &mut impl Read) -> Vec<u8> {
-    let mut said = Vec::new();
+    let mut received = Vec::new();
     let mut piece = [0; 4096];
     loop {
         match stream.read(&mut piece) {
-            Ok(0) => return said,
-            Ok(len) => said.extend_from_slice(&piece[..len]),
-            Err(error) if error.kind() == io::ErrorKind::WouldBlock => panic!("it is kept open: {said:?}"),
+            Ok(0) => return received,
+            Ok(len) => received.extend_from_slice(&piece[..len]),
+            Err(error) if error.kind() == io::ErrorKind::WouldBlock => panic!("it is kept open: {received:?}"),
             // The kernel reports an error if the peer closed with unread input.
-            Err(_) => return said,
+            Err(_) => return received,
         }
     }
 }

@@ -75,9 +75,12 @@ fn restore_deleted_folder(demo: &Cluster) {
     }
     bob.untagged("DELETE Board").unwrap();
     assert_eq!(demo.tool_json(&["account", "show", BOB])["deleted_messages"], 3);
-    let listed = tool("mailbox deleted bob@demo.test --since 1h --subject FÜR", 0);
-    assert!(listed.starts_with("folder\tBoard\tfolder\t1\t"), "{listed}");
-    assert!(listed.ends_with("\tBoard\tann@demo.test\tBudget für May\n"), "{listed}");
+    let listing = tool("mailbox deleted bob@demo.test --since 1h --subject FÜR", 0);
+    assert!(listing.starts_with("folder\tBoard\tfolder\t1\t"), "{listing}");
+    assert!(
+        listing.ends_with("\tBoard\tann@demo.test\tBudget für May\n"),
+        "{listing}"
+    );
     tool("mailbox forget bob@demo.test --subject secret", 0);
 
     tool("account quota bob@demo.test 1K", 0);
@@ -90,8 +93,12 @@ fn restore_deleted_folder(demo: &Cluster) {
     bob.wait_for_exists(2).unwrap();
     bob.done().unwrap();
     tool("mailbox undelete bob@demo.test --folder Board", 1);
-    let back = bob.fetch("1:*", "BODY.PEEK[]").unwrap();
-    assert!(back.len() == 2 && back[0].octets == budget && back[0].flags.contains(&"\\Flagged".to_owned()));
+    let restored_messages = bob.fetch("1:*", "BODY.PEEK[]").unwrap();
+    assert!(
+        restored_messages.len() == 2
+            && restored_messages[0].octets == budget
+            && restored_messages[0].flags.contains(&"\\Flagged".to_owned())
+    );
     assert!(tool("events", 0).contains("mailbox undelete address=\"bob@demo.test\""));
     tool("policy set --undelete-days 7", 0);
     assert_eq!(demo.tool_json(&["policy", "show"])["undelete_days"], 7);
@@ -125,20 +132,20 @@ fn retry_and_remove(demo: &Cluster) {
 fn list_and_end_sessions(demo: &Cluster) {
     let mut phone = Imap::log_in(demo.port(1, 143), ANN, "demo").unwrap();
     let mut laptop = Imap::log_in(demo.port(2, 143), ANN, "demo").unwrap();
-    let mut fetcher = Pop3::log_in(demo.port(3, 110), ANN, "demo").unwrap();
-    let mut other = Imap::log_in(demo.port(2, 143), BOB, "demo").unwrap();
+    let mut pop3_session = Pop3::log_in(demo.port(3, 110), ANN, "demo").unwrap();
+    let mut bob_session = Imap::log_in(demo.port(2, 143), BOB, "demo").unwrap();
     assert!(run(demo, &["session", "list"], 0).contains("bob@demo.test\tn2/"));
-    let listed = run(demo, &["session", "list", ANN], 0);
+    let listing = run(demo, &["session", "list", ANN], 0);
     assert!(
-        listed.lines().count() == 3 && listed.contains("\tpop3\t127.0.0.1\t"),
-        "{listed}"
+        listing.lines().count() == 3 && listing.contains("\tpop3\t127.0.0.1\t"),
+        "{listing}"
     );
-    let first = listed.split('\t').find(|field| field.starts_with("n1/")).unwrap();
+    let first = listing.split('\t').find(|field| field.starts_with("n1/")).unwrap();
     run(demo, &["session", "end", BOB, "--only", first], 1);
     run(demo, &["session", "end", ANN, "--only", first], 0);
     assert!(phone.noop().is_err() && laptop.noop().is_ok());
     assert_eq!(demo.tool_json(&["session", "end", ANN])["ended"], 2);
-    assert!(laptop.noop().is_err() && fetcher.uidl().is_err() && other.noop().is_ok());
+    assert!(laptop.noop().is_err() && pop3_session.uidl().is_err() && bob_session.noop().is_ok());
     assert_eq!(run(demo, &["session", "list", ANN], 0), "");
     Pop3::log_in(demo.port(1, 110), ANN, "demo").unwrap().quit().unwrap();
 }
@@ -211,7 +218,8 @@ fn change_the_time_zone(demo: &Cluster) {
     );
     bob.append("INBOX", "", b"x", true).unwrap();
     assert!(last_date(&mut bob).ends_with(" +1400"));
-    let own = "17-Jul-2020 23:00:00 +0000";
-    bob.untagged(&format!("APPEND INBOX \"{own}\" {{1+}}\r\nx")).unwrap();
-    assert_eq!(last_date(&mut bob), own);
+    let explicit_date = "17-Jul-2020 23:00:00 +0000";
+    bob.untagged(&format!("APPEND INBOX \"{explicit_date}\" {{1+}}\r\nx"))
+        .unwrap();
+    assert_eq!(last_date(&mut bob), explicit_date);
 }

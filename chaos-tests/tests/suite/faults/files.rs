@@ -3,14 +3,14 @@
 use std::time::{Duration, Instant};
 
 use chaos_tests::fault_fs::{Call, Calls, Fault, FileKind, Files, LinkError, Listing, may_mount};
-use chaos_tests::process::limits::PATIENCE;
+use chaos_tests::process::limits::WAIT_TIMEOUT;
 use serde_json::{Value, json};
 
 use super::support::{Rig, User};
 
 const LOG: &str = "begin of the log";
-const MORE: &str = ", and more of it";
-const SORTED: &str = "what the sorted table holds";
+const LOG_SUFFIX: &str = ", and more of it";
+const SST_CONTENT: &str = "what the sorted table holds";
 const NAMES: [&str; 6] = ["000001.log", "000002.sst", "CURRENT", "gone", "old", "open"];
 
 /// The operations, in order. The outcome of each is one word: `ok`, an errno, or what is wrong with the answer.
@@ -19,7 +19,7 @@ const OPERATIONS: [&str; 10] = [
 ];
 const ALL_OK: [&str; 10] = ["ok"; 10];
 
-fn everything(word: &'static str) -> [&'static str; 10] {
+fn same_outcome_for_all(word: &'static str) -> [&'static str; 10] {
     [word; 10]
 }
 
@@ -35,23 +35,26 @@ struct Row {
     fault: Fault,
     sees: [&'static str; 10],
     /// Whether the log ends up with exactly what was written to it.
-    log_is_right: bool,
+    is_log_intact: bool,
 }
 
 fn table() -> Vec<Row> {
     let row = |fault, sees| Row {
         fault,
         sees,
-        log_is_right: true,
+        is_log_intact: true,
     };
     let by_name = ["size", "list", "open", "create", "rename", "remove"];
     let by_name = |word: &'static str| by_name.map(|operation| (operation, word));
     let (wal, sst) = (Files::Of(FileKind::Wal), Files::Of(FileKind::Sst));
     let one_in = 1;
     vec![
-        row(Fault::LinkCut(LinkError::NotConnected), everything("ENOTCONN")),
-        row(Fault::LinkCut(LinkError::Io), everything("EIO")),
-        row(Fault::LinkCut(LinkError::Stale), everything("ESTALE")),
+        row(
+            Fault::LinkCut(LinkError::NotConnected),
+            same_outcome_for_all("ENOTCONN"),
+        ),
+        row(Fault::LinkCut(LinkError::Io), same_outcome_for_all("EIO")),
+        row(Fault::LinkCut(LinkError::Stale), same_outcome_for_all("ESTALE")),
         row(Fault::Listings(Listing::Empty), all_ok_except(&[("list", "empty")])),
         row(Fault::Listings(Listing::Garbled), all_ok_except(&[("list", "garbled")])),
         row(
@@ -73,7 +76,7 @@ fn table() -> Vec<Row> {
         Row {
             fault: Fault::FlippedWrites { files: wal, one_in },
             sees: ALL_OK,
-            log_is_right: false,
+            is_log_intact: false,
         },
         row(Fault::FlippedWrites { files: sst, one_in }, ALL_OK),
         row(
@@ -99,14 +102,14 @@ fn table() -> Vec<Row> {
         row(
             Fault::Slow {
                 calls: Calls::All,
-                by: Duration::from_millis(1),
+                delay: Duration::from_millis(1),
             },
             ALL_OK,
         ),
         row(
             Fault::Hang {
                 calls: Calls::All,
-                lasting: Some(Duration::from_millis(100)),
+                duration: Some(Duration::from_millis(100)),
             },
             ALL_OK,
         ),
@@ -115,17 +118,17 @@ fn table() -> Vec<Row> {
 
 fn prepare(user: &mut User) {
     user.must_perform(json!(["make-directory", "db"]));
-    user.put("log", "db/000001.log", LOG);
-    user.put("sst", "db/000002.sst", SORTED);
-    user.put("current", "db/CURRENT", "MANIFEST-000003");
+    user.create_durable("log", "db/000001.log", LOG);
+    user.create_durable("sst", "db/000002.sst", SST_CONTENT);
+    user.create_durable("current", "db/CURRENT", "MANIFEST-000003");
     for name in ["gone", "old", "open"] {
-        user.put(name, &format!("db/{name}"), name);
+        user.create_durable(name, &format!("db/{name}"), name);
     }
     user.must_perform(json!(["sync-directory", "."]));
 }
 
 /// Describes how an answer differs from the expected one.
-fn compared(outcome: Result<Value, String>, expected: &Value) -> String {
+fn describe_outcome(outcome: Result<Value, String>, expected: &Value) -> String {
     let found = match outcome {
         Ok(found) if found == *expected => return "ok".to_owned(),
         Ok(found) => found,
@@ -145,19 +148,19 @@ fn compared(outcome: Result<Value, String>, expected: &Value) -> String {
 /// Everything that a node does with files, in the order of [`OPERATIONS`].
 fn operate(user: &mut User) -> Vec<String> {
     let nothing = Value::Null;
-    let mut come_to = |operation: Value, expected: &Value| compared(user.perform(&operation), expected);
-    let size = come_to(json!(["size", "db/000002.sst"]), &json!(SORTED.len()));
-    let list = come_to(json!(["list", "db"]), &json!(NAMES));
-    let mut open = come_to(json!(["open", "new handle", "db/open", "w"]), &nothing);
+    let mut outcome_of = |operation: Value, expected: &Value| describe_outcome(user.perform(&operation), expected);
+    let size = outcome_of(json!(["size", "db/000002.sst"]), &json!(SST_CONTENT.len()));
+    let list = outcome_of(json!(["list", "db"]), &json!(NAMES));
+    let mut open = outcome_of(json!(["open", "new handle", "db/open", "w"]), &nothing);
     if open == "ok" {
-        open = come_to(json!(["read", "new handle", 0, 100]), &json!("open"));
+        open = outcome_of(json!(["read", "new handle", 0, 100]), &json!("open"));
     }
-    let read = come_to(json!(["read", "sst", 0, 100]), &json!(SORTED));
-    let write = come_to(json!(["write", "log", LOG.len(), MORE]), &json!(MORE.len()));
-    let sync = come_to(json!(["sync", "log"]), &nothing);
-    let create = come_to(json!(["open", "created", "db/created", "c"]), &nothing);
-    let rename = come_to(json!(["rename", "db/old", "db/renamed"]), &nothing);
-    let remove = come_to(json!(["remove", "db/gone"]), &nothing);
+    let read = outcome_of(json!(["read", "sst", 0, 100]), &json!(SST_CONTENT));
+    let write = outcome_of(json!(["write", "log", LOG.len(), LOG_SUFFIX]), &json!(LOG_SUFFIX.len()));
+    let sync = outcome_of(json!(["sync", "log"]), &nothing);
+    let create = outcome_of(json!(["open", "created", "db/created", "c"]), &nothing);
+    let rename = outcome_of(json!(["rename", "db/old", "db/renamed"]), &nothing);
+    let remove = outcome_of(json!(["remove", "db/gone"]), &nothing);
     let space = match user.perform(&json!(["space", "."])) {
         Ok(blocks) if blocks == 0 => "none".to_owned(),
         Ok(_) => "ok".to_owned(),
@@ -174,32 +177,36 @@ fn each_fault_has_its_listed_effect_until_it_is_ended() {
     for Row {
         fault,
         sees,
-        log_is_right,
+        is_log_intact: log_is_right,
     } in table()
     {
         let rig = Rig::new(1);
         let mut user = rig.user();
         prepare(&mut user);
         rig.mount.inject(fault);
-        let seen = operate(&mut user);
-        assert_eq!(seen, sees, "{fault:?}: {OPERATIONS:?}");
+        let outcomes = operate(&mut user);
+        assert_eq!(outcomes, sees, "{fault:?}: {OPERATIONS:?}");
         rig.mount.heal();
 
-        let mut expected = [LOG, MORE].concat();
+        let mut expected = [LOG, LOG_SUFFIX].concat();
         if sees[4] != "ok" {
             expected.truncate(LOG.len());
         }
         let log = user.must_perform(json!(["read", "log", 0, 1_000]));
         assert_eq!(log == expected, log_is_right, "{fault:?}: {log}");
-        assert_eq!(user.must_perform(json!(["read", "sst", 0, 1_000])), SORTED, "{fault:?}");
+        assert_eq!(
+            user.must_perform(json!(["read", "sst", 0, 1_000])),
+            SST_CONTENT,
+            "{fault:?}"
+        );
         let mut names = NAMES.to_vec();
-        for (at, gone, new) in [
+        for (index, old_name, new) in [
             (6, None, Some("created")),
             (7, Some("old"), Some("renamed")),
             (8, Some("gone"), None),
         ] {
-            if sees[at] == "ok" {
-                names.retain(|name| Some(*name) != gone);
+            if sees[index] == "ok" {
+                names.retain(|name| Some(*name) != old_name);
                 names.extend(new);
             }
         }
@@ -219,10 +226,10 @@ fn flapping_link_alternates_between_up_and_down() {
     let error = LinkError::Stale;
     let [up, down] = [Duration::from_millis(200); 2];
     rig.mount.inject(Fault::Flapping { up, down, error });
-    let deadline = Instant::now() + PATIENCE;
-    for wanted in ["ok", "ESTALE", "ok", "ESTALE"] {
-        while compared(user.perform(&json!(["read", "sst", 0, 100])), &json!(SORTED)) != wanted {
-            assert!(Instant::now() < deadline, "it is never {wanted}");
+    let deadline = Instant::now() + WAIT_TIMEOUT;
+    for expected in ["ok", "ESTALE", "ok", "ESTALE"] {
+        while describe_outcome(user.perform(&json!(["read", "sst", 0, 100])), &json!(SST_CONTENT)) != expected {
+            assert!(Instant::now() < deadline, "it is never {expected}");
         }
     }
 }
@@ -233,16 +240,16 @@ fn hung_call_blocks_no_other_and_completes_when_the_hang_ends() {
         return;
     }
     let rig = Rig::new(1);
-    let (mut user, mut other) = (rig.user(), rig.user());
+    let (mut user, mut other_user) = (rig.user(), rig.user());
     prepare(&mut user);
     let calls = Calls::Syncs;
-    rig.mount.inject(Fault::Hang { calls, lasting: None });
+    rig.mount.inject(Fault::Hang { calls, duration: None });
     user.must_perform(json!(["write", "log", 0, "B"]));
     user.begin(&json!(["sync", "log"]));
     rig.wait_until_blocked();
     for number in 0..50 {
-        other.must_perform(json!(["open", "x", format!("db/{number}"), "c"]));
-        other.must_perform(json!(["write", "x", 0, "x"]));
+        other_user.must_perform(json!(["open", "x", format!("db/{number}"), "c"]));
+        other_user.must_perform(json!(["write", "x", 0, "x"]));
     }
     assert!(user.is_waiting());
     rig.mount.heal();
@@ -258,7 +265,7 @@ fn abort_ends_a_permanent_hang_and_remount_keeps_all_files() {
     let mut user = rig.user();
     prepare(&mut user);
     let calls = Calls::All;
-    rig.mount.inject(Fault::Hang { calls, lasting: None });
+    rig.mount.inject(Fault::Hang { calls, duration: None });
     user.begin(&json!(["read", "log", 0, 1]));
     rig.wait_until_blocked();
     rig.mount.abort().expect("it can be aborted");
@@ -267,8 +274,8 @@ fn abort_ends_a_permanent_hang_and_remount_keeps_all_files() {
     rig.mount.heal();
     rig.mount.remount().expect("it can be mounted again");
     assert_eq!(user.perform(&json!(["read", "log", 0, 1])), Err("ENOTCONN".to_owned()));
-    let mut next = rig.user();
-    assert_eq!(next.must_perform(json!(["list", "db"])), json!(NAMES));
+    let mut next_user = rig.user();
+    assert_eq!(next_user.must_perform(json!(["list", "db"])), json!(NAMES));
 }
 
 #[test]
@@ -280,9 +287,12 @@ fn hung_process_can_be_killed_and_the_server_does_not_deadlock() {
     let mut user = rig.user();
     prepare(&mut user);
     let calls = Calls::All;
-    rig.mount.inject(Fault::Hang { calls, lasting: None });
-    let own = std::fs::metadata(rig.mount.at().join("db")).map(drop);
-    assert_eq!(own.map_err(|error| error.raw_os_error()), Err(Some(nix::libc::EDEADLK)));
+    rig.mount.inject(Fault::Hang { calls, duration: None });
+    let direct_access = std::fs::metadata(rig.mount.mount_point().join("db")).map(drop);
+    assert_eq!(
+        direct_access.map_err(|error| error.raw_os_error()),
+        Err(Some(nix::libc::EDEADLK))
+    );
     user.begin(&json!(["write", "log", 0, "B"]));
     rig.wait_until_blocked();
     user.kill(&rig.mount);
@@ -297,12 +307,12 @@ fn bit_rot_affects_only_the_selected_file_kind() {
     let rig = Rig::new(1);
     let mut user = rig.user();
     prepare(&mut user);
-    user.put("manifest", "db/MANIFEST-000003", "the manifest");
-    user.put("blob", "db/000004.blob", "a body");
-    user.put("identity", "holdfast-shelf", "which shelf");
+    user.create_durable("manifest", "db/MANIFEST-000003", "the manifest");
+    user.create_durable("blob", "db/000004.blob", "a body");
+    user.create_durable("identity", "holdfast-shelf", "which shelf");
     for (kind, label, text) in [
         (FileKind::Wal, "log", LOG),
-        (FileKind::Sst, "sst", SORTED),
+        (FileKind::Sst, "sst", SST_CONTENT),
         (FileKind::Blob, "blob", "a body"),
         (FileKind::Manifest, "manifest", "the manifest"),
         (FileKind::Current, "current", "MANIFEST-000003"),
@@ -313,8 +323,8 @@ fn bit_rot_affects_only_the_selected_file_kind() {
             text,
             "{kind:?} before"
         );
-        let rotten = rig.mount.rot(Files::Of(kind), 5, 3).expect("files can be changed");
-        assert_eq!(rotten.len(), 1, "{kind:?}: {rotten:?}");
+        let corrupted = rig.mount.rot(Files::Of(kind), 5, 3).expect("files can be changed");
+        assert_eq!(corrupted.len(), 1, "{kind:?}: {corrupted:?}");
         let read = user.must_perform(json!(["read", label, 0, 100]));
         let read: Vec<u8> = read
             .as_str()
@@ -322,12 +332,12 @@ fn bit_rot_affects_only_the_selected_file_kind() {
             .chars()
             .map(|letter| letter as u8)
             .collect();
-        let wrong: u32 = read
+        let flipped_bits: u32 = read
             .iter()
             .zip(text.as_bytes())
             .map(|(a, b)| (a ^ b).count_ones())
             .sum();
-        assert_eq!((read.len(), wrong), (text.len(), 1), "{kind:?}");
+        assert_eq!((read.len(), flipped_bits), (text.len(), 1), "{kind:?}");
     }
 }
 

@@ -8,7 +8,7 @@ use std::thread;
 use std::time::Instant;
 
 use chaos_tests::fault_fs::{Fault, Loss, may_mount};
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use nix::sys::signal::{Signal, kill};
 use serde_json::Value;
@@ -29,8 +29,8 @@ fn surviving_replicas(cluster: &Cluster) -> Vec<Value> {
     let (status, _) = cluster.status();
     let groups = status["groups"].as_array().expect("a list").iter();
     let replicas = groups.flat_map(|group| group["replicas"].as_array().expect("a list"));
-    let kept = replicas.filter(|replica| replica["node"] == "n2" && replica["shelf"] == SURVIVING_SHELF);
-    kept.map(|replica| replica["replica"].clone()).collect()
+    let survivors = replicas.filter(|replica| replica["node"] == "n2" && replica["shelf"] == SURVIVING_SHELF);
+    survivors.map(|replica| replica["replica"].clone()).collect()
 }
 
 /// Removes all of a node's data except one shelf, as a new system disk and empty data disks would.
@@ -72,18 +72,18 @@ fn restore(cluster: &mut Cluster, node: u16, new_shelves: &[&str]) {
 }
 
 /// Runs the operator's tool, which must succeed exactly if `should_succeed`, and returns its output.
-fn tool(cluster: &Cluster, arguments: &[&str], is_done: bool) -> String {
+fn tool(cluster: &Cluster, arguments: &[&str], should_succeed: bool) -> String {
     let output = cluster.tool(arguments);
-    let told = String::from_utf8([output.stdout, output.stderr].concat()).expect("it speaks UTF-8");
-    assert_eq!(output.status.success(), is_done, "{arguments:?}: {told}");
-    told
+    let output_text = String::from_utf8([output.stdout, output.stderr].concat()).expect("it speaks UTF-8");
+    assert_eq!(output.status.success(), should_succeed, "{arguments:?}: {output_text}");
+    output_text
 }
 
 /// Kills `node`, checks that `serving_node` serves, and restarts `node`. This shows that the other nodes have all data.
-fn assert_serves_without(node: u16, asked: u16, cluster: &mut Cluster, delivered: &mut u32) {
+fn assert_serves_without(node: u16, serving_node: u16, cluster: &mut Cluster, delivered: &mut u32) {
     cluster.kill(node);
     cluster.wait_for_leaders();
-    assert_serves(cluster, asked, delivered);
+    assert_serves(cluster, serving_node, delivered);
     cluster.start_node(node);
     cluster.wait_until_up(node);
     cluster.wait_until_fully_replicated();
@@ -95,32 +95,32 @@ fn i04_one_command_restores_a_node_without_system_disk_and_one_shelf() {
     let mut cluster = Cluster::start(TWO_SHELVES);
     let mut delivered = 0;
     assert_serves(&cluster, 2, &mut delivered);
-    let before = surviving_replicas(&cluster);
-    assert!(!before.is_empty());
+    let replicas_before = surviving_replicas(&cluster);
+    assert!(!replicas_before.is_empty());
 
     // After a clean stop, the surviving shelf is known to be complete and continues unchanged.
     kill(cluster.pid(2), Signal::SIGTERM).expect("it runs");
     while cluster.is_running(2) {
-        thread::sleep(LOOK_EVERY);
+        thread::sleep(POLL_INTERVAL);
     }
     assert_serves(&cluster, 1, &mut delivered);
     lose_and_restore(&mut cluster);
-    let again = surviving_replicas(&cluster);
+    let replicas_after = surviving_replicas(&cluster);
     assert!(
-        before.iter().all(|replica| again.contains(replica)),
-        "{again:?} after {before:?}"
+        replicas_before.iter().all(|replica| replicas_after.contains(replica)),
+        "{replicas_after:?} after {replicas_before:?}"
     );
     assert_serves(&cluster, 2, &mut delivered);
 
     // After a kill, no record is left of what the shelf had acknowledged, so its replicas must not vote again.
-    let before = surviving_replicas(&cluster);
+    let replicas_before = surviving_replicas(&cluster);
     cluster.kill(2);
     assert_serves(&cluster, 3, &mut delivered);
     lose_and_restore(&mut cluster);
-    let again = surviving_replicas(&cluster);
+    let replicas_after = surviving_replicas(&cluster);
     assert!(
-        again.iter().all(|replica| !before.contains(replica)),
-        "{again:?} after {before:?}"
+        replicas_after.iter().all(|replica| !replicas_before.contains(replica)),
+        "{replicas_after:?} after {replicas_before:?}"
     );
     assert_serves_without(1, 2, &mut cluster, &mut delivered);
 }
@@ -130,26 +130,26 @@ fn i07_empty_directory_is_not_used_as_a_shelf_until_shelf_replace() {
     let mut cluster = Cluster::start(TWO_SHELVES);
     let mut delivered = 0;
     assert_serves(&cluster, 2, &mut delivered);
-    let (shelf, away) = (cluster.node_dir(2).join("shelf2"), cluster.dir().join("not-mounted"));
+    let (shelf, unmounted_dir) = (cluster.node_dir(2).join("shelf2"), cluster.dir().join("not-mounted"));
 
     // The disk did not mount.
     cluster.kill(2);
-    fs::rename(&shelf, &away).expect("it can be moved");
+    fs::rename(&shelf, &unmounted_dir).expect("it can be moved");
     fs::create_dir(&shelf).expect("it can be made");
     cluster.start_node(2);
     cluster.wait_until_up(2);
-    let found = cluster.wait_for_shelf(2, 2, &["link-down"]);
+    let shelf_status = cluster.wait_for_shelf(2, 2, &["link-down"]);
     assert!(
-        found["reason"]
+        shelf_status["reason"]
             .as_str()
             .is_some_and(|reason| reason.contains("is its disk mounted?")),
-        "{found}"
+        "{shelf_status}"
     );
     assert_serves(&cluster, 2, &mut delivered);
-    let probed = tool(&cluster, &["shelf", "probe", "n2/shelf2"], false);
+    let probe_output = tool(&cluster, &["shelf", "probe", "n2/shelf2"], false);
     assert!(
-        probed.starts_with("read the identity twice\t") && !probed.contains("fine"),
-        "{probed}"
+        probe_output.starts_with("read the identity twice\t") && !probe_output.contains("fine"),
+        "{probe_output}"
     );
     assert_eq!(
         fs::read_dir(&shelf).expect("it is there").count(),
@@ -157,30 +157,30 @@ fn i07_empty_directory_is_not_used_as_a_shelf_until_shelf_replace() {
         "something was written into a mount point"
     );
     fs::remove_dir(&shelf).expect("it is empty");
-    fs::rename(&away, &shelf).expect("it can be moved");
+    fs::rename(&unmounted_dir, &shelf).expect("it can be moved");
     tool(&cluster, &["shelf", "reopen", "n2/shelf2"], true);
     cluster.wait_for_shelf(2, 2, &["suspect", "healthy"]);
     cluster.wait_until_fully_replicated();
 
     // The disk is lost.
-    let refused = tool(&cluster, &["shelf", "replace", "n2/shelf2"], false);
-    assert!(refused.contains("shelf shelf2 is in use"), "{refused}");
+    let refusal = tool(&cluster, &["shelf", "replace", "n2/shelf2"], false);
+    assert!(refusal.contains("shelf shelf2 is in use"), "{refusal}");
     cluster.kill(2);
-    fs::rename(&shelf, &away).expect("it can be moved");
+    fs::rename(&shelf, &unmounted_dir).expect("it can be moved");
     fs::create_dir(&shelf).expect("it can be made");
     fs::write(shelf.join("thesis.txt"), "somebody's").expect("it can be written");
     cluster.start_node(2);
     cluster.wait_until_up(2);
     cluster.wait_for_shelf(2, 2, &["link-down"]);
-    let refused = tool(&cluster, &["shelf", "replace", "n2/shelf2"], false);
-    assert!(refused.contains("is not empty: it has thesis.txt"), "{refused}");
+    let refusal = tool(&cluster, &["shelf", "replace", "n2/shelf2"], false);
+    assert!(refusal.contains("is not empty: it has thesis.txt"), "{refusal}");
     fs::remove_file(shelf.join("thesis.txt")).expect("it is there");
     // The node remembers that the old disk was mounted at the shelf's directory.
-    let note = cluster.node_dir(2).join("mount-of-shelf2");
-    assert!(shelf.starts_with(fs::read_to_string(&note).expect("the mount point is noted")));
-    fs::write(note, shelf.as_os_str().as_encoded_bytes()).expect("it can be written");
-    let refused = tool(&cluster, &["shelf", "replace", "n2/shelf2"], false);
-    assert!(refused.contains("is its disk mounted?"), "{refused}");
+    let mount_record = cluster.node_dir(2).join("mount-of-shelf2");
+    assert!(shelf.starts_with(fs::read_to_string(&mount_record).expect("the mount point is noted")));
+    fs::write(mount_record, shelf.as_os_str().as_encoded_bytes()).expect("it can be written");
+    let refusal = tool(&cluster, &["shelf", "replace", "n2/shelf2"], false);
+    assert!(refusal.contains("is its disk mounted?"), "{refusal}");
     // Without a quorum, the command leaves nothing behind that could take effect later.
     let replace = ["shelf", "replace", "n2/shelf2", "--accept-risk"];
     cluster.kill_all(&[1, 3]);
@@ -196,10 +196,10 @@ fn i07_empty_directory_is_not_used_as_a_shelf_until_shelf_replace() {
     cluster.wait_for_shelf(2, 2, &["suspect", "healthy"]);
     cluster.wait_until_fully_replicated();
     assert_serves(&cluster, 2, &mut delivered);
-    let probed = tool(&cluster, &["shelf", "probe", "n2/shelf2"], true);
+    let probe_output = tool(&cluster, &["shelf", "probe", "n2/shelf2"], true);
     assert!(
-        probed.lines().count() == 2 && probed.lines().all(|line| line.ends_with("\tfine")),
-        "{probed}"
+        probe_output.lines().count() == 2 && probe_output.lines().all(|line| line.ends_with("\tfine")),
+        "{probe_output}"
     );
     tool(&cluster, &["check"], true);
 }
@@ -213,8 +213,11 @@ fn group_recover_restores_service_after_losing_two_of_three_nodes() {
     let mut delivered = 0;
     (0..5).for_each(|_| assert_serves(&cluster, 3, &mut delivered));
     // Every group has a quorum. Standard error may name a group that is changing its leader.
-    let nothing = cluster.tool(&["group", "recover", "--accept-data-loss"]);
-    assert!(nothing.status.success() && nothing.stdout.is_empty(), "{nothing:?}");
+    let noop_recovery = cluster.tool(&["group", "recover", "--accept-data-loss"]);
+    assert!(
+        noop_recovery.status.success() && noop_recovery.stdout.is_empty(),
+        "{noop_recovery:?}"
+    );
     cluster.kill_all(&[1, 2]);
     for node in [1, 2] {
         fs::remove_dir_all(cluster.node_dir(node)).expect("it can be removed");
@@ -225,22 +228,22 @@ fn group_recover_restores_service_after_losing_two_of_three_nodes() {
             .lines()
             .any(|line| line.starts_with("-\t") && line.contains("\tnode-silent\t"))
     };
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     while !is_reported(&tool(&cluster, &["events"], true)) {
         assert!(Instant::now() < deadline, "nobody tells that two nodes are silent");
-        thread::sleep(LOOK_EVERY);
+        thread::sleep(POLL_INTERVAL);
     }
 
     // The first call only reports, and changes nothing.
-    let told = tool(&cluster, &["group", "recover"], false);
-    let of_system_group = told.lines().next().unwrap_or_default();
+    let report = tool(&cluster, &["group", "recover"], false);
+    let system_group_line = report.lines().next().unwrap_or_default();
     assert!(
-        of_system_group.starts_with("0\tn3/shelf1\t") && of_system_group.ends_with("\tn1/shelf1 n2/shelf1"),
-        "{told}"
+        system_group_line.starts_with("0\tn3/shelf1\t") && system_group_line.ends_with("\tn1/shelf1 n2/shelf1"),
+        "{report}"
     );
-    assert!(told.contains("nothing was changed"), "{told}");
-    let told_again = tool(&cluster, &["group", "recover"], false);
-    assert_eq!(told_again.lines().next(), Some(of_system_group));
+    assert!(report.contains("nothing was changed"), "{report}");
+    let second_report = tool(&cluster, &["group", "recover"], false);
+    assert_eq!(second_report.lines().next(), Some(system_group_line));
 
     tool(&cluster, &["group", "recover", "--accept-data-loss"], true);
     cluster.wait_for_leaders();
@@ -318,10 +321,13 @@ fn single_shelf_without_acknowledgement_record_serves_its_data() {
     lose_all_but_one_shelf(&cluster, 1);
     restore(&mut cluster, 1, &[]);
 
-    let told = tool(&cluster, &["group", "recover"], false);
-    assert!(told.starts_with("0\tn1/shelf1\t"), "{told}");
-    let unknown = "nothing is left that says how many it acknowledged";
-    assert!(told.contains(unknown) && told.contains("nothing was changed"), "{told}");
+    let report = tool(&cluster, &["group", "recover"], false);
+    assert!(report.starts_with("0\tn1/shelf1\t"), "{report}");
+    let unknown = "no high-water mark records how many it acknowledged";
+    assert!(
+        report.contains(unknown) && report.contains("nothing was changed"),
+        "{report}"
+    );
     tool(&cluster, &["group", "recover", "--accept-data-loss"], true);
     cluster.wait_for_leaders();
     assert_serves(&cluster, 1, &mut delivered);
@@ -335,7 +341,7 @@ fn single_shelf_without_acknowledgement_record_serves_its_data() {
 }
 
 /// Returns the high-water marks that a node's system disk holds for its shelves, by file name.
-fn marks(cluster: &Cluster, node: u16) -> BTreeMap<OsString, Vec<u8>> {
+fn high_water_marks(cluster: &Cluster, node: u16) -> BTreeMap<OsString, Vec<u8>> {
     let marks = fs::read_dir(cluster.node_dir(node).join("marks")).expect("it keeps marks");
     let marks = marks.map(|mark| mark.expect("listed"));
     marks
@@ -356,29 +362,32 @@ fn node_serves_remaining_data_after_all_disks_lose_synced_writes() {
     let mut cluster = Cluster::start_on_mounts(shape, 7);
     let mut delivered = 0;
     (0..3).for_each(|_| assert_serves(&cluster, 1, &mut delivered));
-    let lies: Vec<_> = (1..=3)
+    let sync_faults: Vec<_> = (1..=3)
         .map(|shelf| cluster.shelf(1, shelf).inject(Fault::LyingSyncs))
         .collect();
     // Wait until each disk has recorded its high-water mark on another disk twice: the first mark may reflect an earlier state.
     let mut acknowledged = delivered;
-    let (mut last, mut changes) = (marks(&cluster, 1), BTreeMap::new());
+    let (mut last, mut changes) = (high_water_marks(&cluster, 1), BTreeMap::new());
     while changes.len() < 3 || changes.values().any(|times| *times < 2) {
         assert_serves(&cluster, 1, &mut acknowledged);
-        let now = marks(&cluster, 1);
-        for (name, _) in now.iter().filter(|(name, bytes)| last.get(*name) != Some(bytes)) {
+        let current_marks = high_water_marks(&cluster, 1);
+        for (name, _) in current_marks
+            .iter()
+            .filter(|(name, bytes)| last.get(*name) != Some(bytes))
+        {
             *changes.entry(name.clone()).or_insert(0) += 1;
         }
-        last = now;
+        last = current_marks;
     }
     cluster.cut_power(&[1], Loss::Everything);
-    for (shelf, lie) in (1..).zip(lies) {
+    for (shelf, lie) in (1..).zip(sync_faults) {
         cluster.shelf(1, shelf).end(lie);
     }
     cluster.start_node(1);
     cluster.wait_until_up(1);
 
-    let told = tool(&cluster, &["group", "recover"], false);
-    assert!(told.contains("batches only, and had acknowledged"), "{told}");
+    let report = tool(&cluster, &["group", "recover"], false);
+    assert!(report.contains("batches only, and had acknowledged"), "{report}");
     tool(&cluster, &["group", "recover", "--accept-data-loss"], true);
     cluster.wait_for_leaders();
     assert_serves(&cluster, 1, &mut delivered);

@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use chaos_tests::fault_fs::{Fault, LinkError, may_mount};
 use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::{Value, json};
 
@@ -24,38 +24,38 @@ fn cluster() -> Cluster {
     cluster
 }
 
-fn copies_on(cluster: &Cluster, shelf: &str) -> usize {
+fn replica_count_on(cluster: &Cluster, shelf: &str) -> usize {
     let (node, name) = shelf.split_once('/').expect("as the tool names it");
     let (status, _) = cluster.status();
     let groups = status["groups"].as_array().expect("a list").iter();
     let replicas = groups.flat_map(|group| group["replicas"].as_array().expect("a list"));
-    let is_there = |replica: &&Value| replica["node"] == node && replica["shelf"] == name;
-    replicas.filter(is_there).count()
+    let is_on_shelf = |replica: &&Value| replica["node"] == node && replica["shelf"] == name;
+    replicas.filter(is_on_shelf).count()
 }
 
-fn wait_for_copies(cluster: &Cluster, shelf: &str, condition: impl Fn(usize) -> bool) {
-    let since = Instant::now();
-    while !condition(copies_on(cluster, shelf)) {
+fn wait_for_replica_count(cluster: &Cluster, shelf: &str, condition: impl Fn(usize) -> bool) {
+    let started_at = Instant::now();
+    while !condition(replica_count_on(cluster, shelf)) {
         assert!(
-            since.elapsed() < PATIENCE,
+            started_at.elapsed() < WAIT_TIMEOUT,
             "{shelf} has {} copies",
-            copies_on(cluster, shelf)
+            replica_count_on(cluster, shelf)
         );
-        thread::sleep(LOOK_EVERY);
+        thread::sleep(POLL_INTERVAL);
     }
 }
 
 fn deliver(cluster: &Cluster, node: u16, number: u32) {
     let message = format!("Subject: {number}\r\n\r\nx\r\n");
-    let taken = retry_while_temporary(ClientError::is_temporary, || {
+    let delivery = retry_while_temporary(ClientError::is_temporary, || {
         let mut lmtp = Smtp::connect(cluster.port(node, 24), SmtpProtocol::Lmtp)?;
-        let taken = lmtp.deliver("a@client.example", &[USER.to_owned()], message.as_bytes());
-        taken.into_iter().collect::<Result<Vec<_>, _>>()
+        let delivery = lmtp.deliver("a@client.example", &[USER.to_owned()], message.as_bytes());
+        delivery.into_iter().collect::<Result<Vec<_>, _>>()
     });
-    taken.expect("it is taken");
+    delivery.expect("it is taken");
 }
 
-fn messages(cluster: &Cluster, node: u16) -> u32 {
+fn message_count(cluster: &Cluster, node: u16) -> u32 {
     let imap = Imap::log_in(cluster.port(node, 143), USER, "demo");
     imap.and_then(|mut imap| imap.select("INBOX"))
         .expect("it is shown")
@@ -70,26 +70,30 @@ fn drained_shelf_empties_and_regains_its_replicas_afterwards() {
     let cluster = cluster();
     let mut reader = Imap::log_in(cluster.port(1, 143), USER, "demo").expect("it is served");
     deliver(&cluster, 1, 1);
-    assert!(copies_on(&cluster, "n1/shelf1") > 0);
-    let told = cluster.tool(&["shelf", "drain", "n1/shelf1"]);
-    assert!(told.status.success(), "{}", String::from_utf8_lossy(&told.stderr));
+    assert!(replica_count_on(&cluster, "n1/shelf1") > 0);
+    let drain_output = cluster.tool(&["shelf", "drain", "n1/shelf1"]);
+    assert!(
+        drain_output.status.success(),
+        "{}",
+        String::from_utf8_lossy(&drain_output.stderr)
+    );
     deliver(&cluster, 2, 2);
-    wait_for_copies(&cluster, "n1/shelf1", |copies| copies == 0);
+    wait_for_replica_count(&cluster, "n1/shelf1", |copies| copies == 0);
     cluster.wait_until_fully_replicated();
     deliver(&cluster, 3, 3);
-    assert_eq!([1, 2, 3].map(|node| messages(&cluster, node)), [3; 3]);
+    assert_eq!([1, 2, 3].map(|node| message_count(&cluster, node)), [3; 3]);
     assert_eq!(reader.select("INBOX").expect("its session goes on").exists, 3);
     wait_for_event(&cluster, "shelf-empty");
-    let shown = cluster.tool(&["shelf", "explain", "n1/shelf1"]);
-    let shown = String::from_utf8_lossy(&shown.stdout).into_owned();
-    assert!(shown.contains("its disk may be taken out"), "{shown}");
+    let explanation = cluster.tool(&["shelf", "explain", "n1/shelf1"]);
+    let explanation = String::from_utf8_lossy(&explanation.stdout).into_owned();
+    assert!(explanation.contains("its disk may be taken out"), "{explanation}");
     assert!(
         cluster
             .tool(&["shelf", "drain", "--cancel", "n1/shelf1"])
             .status
             .success()
     );
-    wait_for_copies(&cluster, "n1/shelf1", |copies| copies > 0);
+    wait_for_replica_count(&cluster, "n1/shelf1", |copies| copies > 0);
 }
 
 #[test]
@@ -97,8 +101,11 @@ fn risky_drain_needs_consent_and_is_undone_promptly() {
     let mut cluster = Cluster::start(Shape::SMALL);
     deliver(&cluster, 1, 1);
     let drain = |cluster: &Cluster, arguments: &[&str]| {
-        let told = cluster.tool(&[&["shelf", "drain"], arguments].concat());
-        (told.status.code(), String::from_utf8_lossy(&told.stderr).into_owned())
+        let output = cluster.tool(&[&["shelf", "drain"], arguments].concat());
+        (
+            output.status.code(),
+            String::from_utf8_lossy(&output.stderr).into_owned(),
+        )
     };
     assert_eq!(drain(&cluster, &["n3/shelf2"]).0, Some(0));
     let (status, refusal) = drain(&cluster, &["n3/shelf1"]);
@@ -107,19 +114,19 @@ fn risky_drain_needs_consent_and_is_undone_promptly() {
         refusal.contains("n3/shelf2 is drained") && refusal.contains("--accept-risk"),
         "{refusal}"
     );
-    wait_for_copies(&cluster, "n3/shelf2", |copies| copies == 0);
+    wait_for_replica_count(&cluster, "n3/shelf2", |copies| copies == 0);
     assert_eq!(cluster.status().0["weakened"], json!([]));
 
     cluster.kill(3);
     cluster.wait_for_leaders();
-    let checked = cluster.tool(&["check"]);
-    assert_eq!(checked.status.code(), Some(1));
+    let check_output = cluster.tool(&["check"]);
+    assert_eq!(check_output.status.code(), Some(1));
     assert!(
-        String::from_utf8_lossy(&checked.stderr).contains("not all was checked"),
-        "{checked:?}"
+        String::from_utf8_lossy(&check_output.stderr).contains("not all was checked"),
+        "{check_output:?}"
     );
     assert_eq!(drain(&cluster, &["n3/shelf1", "--accept-risk"]).0, Some(0));
-    wait_for_copies(&cluster, "n3/shelf1", |copies| copies == 0);
+    wait_for_replica_count(&cluster, "n3/shelf1", |copies| copies == 0);
     assert_ne!(cluster.status().0["weakened"], json!([]));
 
     for shelf in ["n3/shelf1", "n3/shelf2"] {
@@ -128,22 +135,22 @@ fn risky_drain_needs_consent_and_is_undone_promptly() {
     cluster.start_node(3);
     // This happens long before `replace_after_s`, and only once the cluster can survive the loss of any node.
     assert_eq!(cluster.wait_for_status(0)["survival"]["service"]["nodes_any"], 1);
-    assert_eq!(messages(&cluster, 3), 1);
+    assert_eq!(message_count(&cluster, 3), 1);
     assert_rebalance_survives_directory_leader_loss(&mut cluster);
 }
 
 fn assert_rebalance_survives_directory_leader_loss(cluster: &mut Cluster) {
-    let mut letters = DeliveredMessages::default();
+    let mut messages = DeliveredMessages::default();
     let mut deliver_until = |cluster: &Cluster, field: &str, value: Value| {
         let since = Instant::now();
         loop {
-            letters.deliver(cluster, 2, 1);
+            messages.deliver(cluster, 2, 1);
             let plan = cluster.tool_json(&["plan", "show"]);
             if plan.pointer(field) == Some(&value) {
                 return plan;
             }
-            assert!(since.elapsed() < PATIENCE, "{plan}");
-            thread::sleep(LOOK_EVERY);
+            assert!(since.elapsed() < WAIT_TIMEOUT, "{plan}");
+            thread::sleep(POLL_INTERVAL);
         }
     };
     assert_eq!(cluster.tool_json(&["plan", "pause"])["state"], "paused");
@@ -164,11 +171,11 @@ fn assert_rebalance_survives_directory_leader_loss(cluster: &mut Cluster) {
     cluster.wait_for_leaders();
     cluster.start_node(leader);
     cluster.wait_until_up(leader);
-    let done = deliver_until(cluster, "/state", json!("idle"));
-    assert_eq!(done["moved"], planned["moves"].as_array().expect("a list").len());
-    let shelves = done["shelves"].as_array().expect("a list");
-    assert!(shelves.iter().all(|shelf| shelf["replicas"] == 2), "{done}");
-    letters.assert_intact(cluster);
+    let final_plan = deliver_until(cluster, "/state", json!("idle"));
+    assert_eq!(final_plan["moved"], planned["moves"].as_array().expect("a list").len());
+    let shelves = final_plan["shelves"].as_array().expect("a list");
+    assert!(shelves.iter().all(|shelf| shelf["replicas"] == 2), "{final_plan}");
+    messages.assert_intact(cluster);
 }
 
 #[test]
@@ -179,30 +186,34 @@ fn long_absent_replicas_are_rebuilt_on_the_nodes_other_shelf() {
     let cluster = cluster();
     deliver(&cluster, 1, 1);
     let cut = cluster.shelf(2, 1).inject(Fault::LinkCut(LinkError::NotConnected));
-    wait_for_copies(&cluster, "n2/shelf1", |copies| copies == 0);
+    wait_for_replica_count(&cluster, "n2/shelf1", |copies| copies == 0);
     cluster.wait_until_fully_replicated();
     deliver(&cluster, 2, 2);
     cluster.shelf(2, 1).end(cut);
     cluster.wait_for_shelf(2, 1, &["healthy"]);
-    wait_for_copies(&cluster, "n2/shelf1", |copies| copies > 0);
+    wait_for_replica_count(&cluster, "n2/shelf1", |copies| copies > 0);
     cluster.wait_until_fully_replicated();
-    assert_eq!([1, 2, 3].map(|node| messages(&cluster, node)), [2; 3]);
+    assert_eq!([1, 2, 3].map(|node| message_count(&cluster, node)), [2; 3]);
     // The old replicas need no operator action.
     let log = std::fs::read_to_string(cluster.node_dir(2).join("log")).expect("there is a log");
     let mut errors = log.lines().filter(|line| line.contains("ERROR"));
     assert_eq!(errors.find(|line| line.contains("is retired")), None);
-    let checked = cluster.tool(&["check"]);
-    assert!(checked.status.success(), "{}", String::from_utf8_lossy(&checked.stderr));
+    let check_output = cluster.tool(&["check"]);
+    assert!(
+        check_output.status.success(),
+        "{}",
+        String::from_utf8_lossy(&check_output.stderr)
+    );
 }
 
 fn wait_for_event(cluster: &Cluster, kind: &str) {
-    let since = Instant::now();
+    let started_at = Instant::now();
     while !cluster
         .events(&["--shelf", "n1/shelf1"])
         .iter()
         .any(|told| told == kind)
     {
-        assert!(since.elapsed() < PATIENCE, "{kind} is not told");
-        thread::sleep(LOOK_EVERY);
+        assert!(started_at.elapsed() < WAIT_TIMEOUT, "{kind} is not told");
+        thread::sleep(POLL_INTERVAL);
     }
 }

@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 use chaos_tests::fault_fs::{Call, CallFault, Listing, Loss, TracedCall, may_mount};
 use chaos_tests::process::Cluster;
 
-use super::support::{DeliveredMessages, THREE};
+use super::support::{DeliveredMessages, THREE_NODES};
 
-const IN_SUITE: usize = 2;
+const SUITE_FAULT_COUNT: usize = 2;
 /// The bit of a record header that makes its length point past the end of the file.
 const LENGTH_BIT: (usize, u8) = (5, 6);
 
@@ -48,8 +48,9 @@ const FAULTS: &[(Fault, &[&str])] = &[
 
 /// Returns the offset of the record that is `count` records from the end of the first block.
 fn start_from_end(log: &[u8], count: usize) -> usize {
-    let next = |at: &usize| Some(at + 7 + usize::from(u16::from_le_bytes(*log.get(at + 4..)?.first_chunk()?)));
-    let starts = std::iter::successors(Some(0), next).take_while(|at| at + 7 < log.len().min(32 << 10));
+    let next =
+        |offset: &usize| Some(offset + 7 + usize::from(u16::from_le_bytes(*log.get(offset + 4..)?.first_chunk()?)));
+    let starts = std::iter::successors(Some(0), next).take_while(|offset| offset + 7 < log.len().min(32 << 10));
     let starts: Vec<_> = starts.collect();
     starts[starts.len() - count]
 }
@@ -75,12 +76,12 @@ fn largest(database: &Path, text: &str) -> PathBuf {
 
 fn inject(cluster: &Cluster, fault: Fault) {
     let mount = cluster.shelf(1, 1);
-    let database = mount.files().join("db");
+    let database = mount.backing_dir().join("db");
     // The first two calls come from the examination of the shelf.
     let third = |call, path: &Path| TracedCall {
         call,
-        path: path.strip_prefix(mount.files()).expect("below").to_owned(),
-        earlier: if call == Call::Read { 4 } else { 2 },
+        path: path.strip_prefix(mount.backing_dir()).expect("below").to_owned(),
+        occurrence: if call == Call::Read { 4 } else { 2 },
         range: None,
     };
     match fault {
@@ -108,10 +109,10 @@ fn fault_while_opening_a_shelf_is_diagnosed_and_hidden_from_clients() {
     if !may_mount() {
         return;
     }
-    let is_whole = std::env::var_os("OPENING_FAULTS_ALL").is_some();
+    let runs_all_faults = std::env::var_os("OPENING_FAULTS_ALL").is_some();
     let rounds = FAULTS.iter().enumerate().map(|(round, fault)| (fault, round % 2 == 1));
-    let others = rounds.clone().map(|(fault, is_cut)| (fault, !is_cut));
-    let mut cluster = Cluster::start_on_mounts(THREE, 1);
+    let inverted_rounds = rounds.clone().map(|(fault, is_cut)| (fault, !is_cut));
+    let mut cluster = Cluster::start_on_mounts(THREE_NODES, 1);
     // The status shows the cause for as long as the shelf is suspect.
     let text = fs::read_to_string(cluster.file()).expect("read");
     fs::write(
@@ -119,14 +120,18 @@ fn fault_while_opening_a_shelf_is_diagnosed_and_hidden_from_clients() {
         text.replace("shelf_probation_s = 2", "shelf_probation_s = 600"),
     )
     .expect("written");
-    let mut letters = DeliveredMessages::default();
-    for (&(fault, causes), is_cut) in rounds.chain(others).take(if is_whole { usize::MAX } else { IN_SUITE }) {
+    let mut messages = DeliveredMessages::default();
+    for (&(fault, causes), is_cut) in
+        rounds
+            .chain(inverted_rounds)
+            .take(if runs_all_faults { usize::MAX } else { SUITE_FAULT_COUNT })
+    {
         // The newest tables then date from the last time the database was opened, and the write-ahead log holds later writes.
-        letters.deliver(&cluster, 1, 5);
+        messages.deliver(&cluster, 1, 5);
         cluster.stop_node(1);
         cluster.start_node(1);
         cluster.wait_until_up(1);
-        letters.deliver(&cluster, 1, 5);
+        messages.deliver(&cluster, 1, 5);
         cluster.wait_until_fully_replicated();
         // The other two nodes can acknowledge mail alone. A replica comparison makes this node catch up, so its log has records
         // to damage.
@@ -138,18 +143,18 @@ fn fault_while_opening_a_shelf_is_diagnosed_and_hidden_from_clients() {
         }
         inject(&cluster, fault);
         cluster.start_node(1);
-        letters.deliver(&cluster, 2, 2);
+        messages.deliver(&cluster, 2, 2);
         cluster.wait_until_up(1);
-        letters.assert_intact(&cluster);
+        messages.assert_intact(&cluster);
         let status = cluster.wait_for_shelf(1, 1, &["suspect"]).to_string();
-        let explained = cluster.tool_json(&["shelf", "explain", "n1/shelf1"]).to_string();
-        for told in [status, explained] {
-            let names_cause = causes.iter().any(|cause| told.contains(cause));
-            assert!(names_cause, "{fault:?}, power cut: {is_cut}: {told}");
+        let explanation = cluster.tool_json(&["shelf", "explain", "n1/shelf1"]).to_string();
+        for output in [status, explanation] {
+            let names_cause = causes.iter().any(|cause| output.contains(cause));
+            assert!(names_cause, "{fault:?}, power cut: {is_cut}: {output}");
         }
         cluster.shelf(1, 1).end_trace();
         cluster.wait_until_fully_replicated();
-        letters.assert_intact(&cluster);
+        messages.assert_intact(&cluster);
     }
     assert!(cluster.tool(&["check"]).status.success(), "replicas differ");
 }

@@ -19,7 +19,7 @@ fn power_cut_loses_only_unsynced_data() {
     user.must_perform(json!(["make-directory", "db"]));
     user.must_perform(json!(["sync-directory", "."]));
     for name in ["log", "kept", "target", "removed", "linked"] {
-        user.put(name, &format!("db/{name}"), name);
+        user.create_durable(name, &format!("db/{name}"), name);
     }
     // Data: a file's bytes before and after its sync, and a truncated file.
     user.must_perform(json!(["write", "log", 3, ", synced"]));
@@ -40,20 +40,20 @@ fn power_cut_loses_only_unsynced_data() {
 
     let lost = rig.mount.lose_unsynced(Loss::Everything).expect("it can be lost");
     assert_eq!((lost.files, lost.names), (2, 5), "{lost:?}");
-    for (name, holds) in [
+    for (name, contents) in [
         ("log", "log, synced"),
         ("kept", "kept"),
         ("target", "target"),
         ("removed", "removed"),
     ] {
-        assert_eq!(rig.read_backing_file(&format!("db/{name}")), holds, "{name}");
+        assert_eq!(rig.read_backing_file(&format!("db/{name}")), contents, "{name}");
     }
-    let mut next = rig.user();
+    let mut next_user = rig.user();
     let names = json!(["kept", "linked", "log", "removed", "target"]);
-    assert_eq!(next.must_perform(json!(["list", "db"])), names);
-    next.kill(&rig.mount);
-    let again = rig.mount.lose_unsynced(Loss::Everything).expect("it can be lost");
-    assert_eq!(again, LostData::default());
+    assert_eq!(next_user.must_perform(json!(["list", "db"])), names);
+    next_user.kill(&rig.mount);
+    let second_loss = rig.mount.lose_unsynced(Loss::Everything).expect("it can be lost");
+    assert_eq!(second_loss, LostData::default());
 }
 
 #[test]
@@ -64,9 +64,9 @@ fn names_are_durable_once_their_directory_is_synced() {
     let rig = Rig::new(1);
     let mut user = rig.user();
     for name in ["old", "removed"] {
-        user.put(name, name, name);
+        user.create_durable(name, name, name);
     }
-    user.put("new", "unfinished", "new");
+    user.create_durable("new", "unfinished", "new");
     user.must_perform(json!(["rename", "unfinished", "old"]));
     user.must_perform(json!(["remove", "removed"]));
     user.must_perform(json!(["sync-directory", "."]));
@@ -83,12 +83,12 @@ fn power_cut_loses_falsely_synced_data() {
     }
     let rig = Rig::new(1);
     let mut user = rig.user();
-    user.put("log", "log", "first");
-    let lie = rig.mount.inject(Fault::LyingSyncs);
+    user.create_durable("log", "log", "first");
+    let sync_fault = rig.mount.inject(Fault::LyingSyncs);
     user.must_perform(json!(["write", "log", 5, ", second"]));
     user.must_perform(json!(["sync", "log"]));
-    user.put("new", "new", "new");
-    rig.mount.end(lie);
+    user.create_durable("new", "new", "new");
+    rig.mount.end(sync_fault);
     user.kill(&rig.mount);
     rig.mount.lose_unsynced(Loss::Everything).expect("it can be lost");
     assert_eq!(rig.read_backing_file("log"), "first");
@@ -109,5 +109,5 @@ fn power_cuts_lose_and_duplicate_no_acknowledged_mail() {
         counts.flagged,
         counts.unanswered,
     ]);
-    assert!(report.lost.blocks > 10, "next to nothing was lost: {report}");
+    assert!(report.lost_data.blocks > 10, "next to nothing was lost: {report}");
 }

@@ -5,13 +5,13 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-use chaos_tests::process::limits::PATIENCE;
+use chaos_tests::process::limits::WAIT_TIMEOUT;
 use chaos_tests::process::{Cluster, Shape};
 use shelf::{Batch, Column, Engine, KeyRange, RocksEngine, SharedPool, ShelfLabel};
 
 use super::support::{DeliveredMessages, assert_serves, replicas};
 
-const THREE: Shape = Shape {
+const THREE_NODES: Shape = Shape {
     nodes: 3,
     shelves: 1,
     groups: 1,
@@ -45,8 +45,8 @@ fn compact_and_corrupt(db: &Path, deleted_bytes: usize) -> PathBuf {
         .max();
     let (file, first) = (file.expect("a file of bodies"), first.expect("a piece"));
     let mut bytes = fs::read(&file).expect("reads");
-    let at = bytes.windows(first.len()).position(|part| part == first);
-    bytes[at.expect("it is there") + first.len() / 2] ^= 1;
+    let offset = bytes.windows(first.len()).position(|part| part == first);
+    bytes[offset.expect("it is there") + first.len() / 2] ^= 1;
     fs::write(&file, bytes).expect("written");
     file
 }
@@ -68,16 +68,16 @@ fn events(cluster: &Cluster, shelf: &str) -> Vec<String> {
 
 #[test]
 fn corrupt_piece_is_replaced_with_one_event_and_shelf_stays_in_use() {
-    let mut cluster = Cluster::start(THREE);
+    let mut cluster = Cluster::start(THREE_NODES);
     cluster.wait_until_fully_replicated();
-    let mut letters = DeliveredMessages::default();
-    letters.deliver(&cluster, 1, 10);
-    letters.assert_intact(&cluster);
-    let before = replicas(&cluster, 2);
+    let mut messages = DeliveredMessages::default();
+    messages.deliver(&cluster, 1, 10);
+    messages.assert_intact(&cluster);
+    let replicas_before = replicas(&cluster, 2);
 
     // Garbage collection finds the damage, while new mail arrives and no client reads the old mail.
     let file = restart_with_corrupt_piece(&mut cluster, 2, 1 << 20);
-    let (deadline, mut delivered) = (Instant::now() + PATIENCE, 0);
+    let (deadline, mut delivered) = (Instant::now() + WAIT_TIMEOUT, 0);
     while file.exists() || delivered < 10 {
         assert!(
             Instant::now() < deadline,
@@ -86,25 +86,30 @@ fn corrupt_piece_is_replaced_with_one_event_and_shelf_stays_in_use() {
         );
         assert_serves(&cluster, 2, &mut delivered);
     }
-    assert_eq!(replicas(&cluster, 2), before, "{:?}", events(&cluster, "n2/shelf1"));
+    assert_eq!(
+        replicas(&cluster, 2),
+        replicas_before,
+        "{:?}",
+        events(&cluster, "n2/shelf1")
+    );
     cluster.wait_for_events(&["--shelf", "n2/shelf1"], &["shelf-mended"]);
 
     // A reader finds the damage.
     restart_with_corrupt_piece(&mut cluster, 3, 0);
     cluster.wait_until_fully_replicated();
-    letters.assert_intact(&cluster);
+    messages.assert_intact(&cluster);
 
     for (node, shelf) in [(2, "n2/shelf1"), (3, "n3/shelf1")] {
         cluster.wait_for_events(&["--shelf", shelf], &["shelf-mended"]);
         cluster.wait_until_scrubbed(node, 1);
         cluster.wait_for_events(&["--shelf", shelf], &["shelf-scrubbed"]);
-        let mut told = events(&cluster, shelf);
-        told.retain(|kind| kind != "shelf-scrubbed");
-        assert_eq!(told, ["shelf-mended"], "{shelf}");
-        let explained = cluster.tool_json(&["shelf", "explain", shelf]).to_string();
+        let mut event_kinds = events(&cluster, shelf);
+        event_kinds.retain(|kind| kind != "shelf-scrubbed");
+        assert_eq!(event_kinds, ["shelf-mended"], "{shelf}");
+        let explanation = cluster.tool_json(&["shelf", "explain", shelf]).to_string();
         assert!(
-            explained.contains("smartctl") && !explained.contains("nothing is known"),
-            "{explained}"
+            explanation.contains("smartctl") && !explanation.contains("nothing is known"),
+            "{explanation}"
         );
     }
 }

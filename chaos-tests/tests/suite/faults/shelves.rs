@@ -7,11 +7,11 @@ use std::time::Instant;
 
 use chaos_tests::fault_fs::{Calls, Fault, FileKind, Files, LinkError, may_mount};
 use chaos_tests::process::client::Imap;
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::Value;
 
-use super::support::{DeliveredMessages, THREE, assert_serves_with, replicas};
+use super::support::{DeliveredMessages, THREE_NODES, assert_serves_with, replicas};
 
 const SEED: u64 = 1;
 const SINGLE_NODE: Shape = Shape {
@@ -21,9 +21,9 @@ const SINGLE_NODE: Shape = Shape {
     accounts: 3,
 };
 /// For tests that corrupt many files of a kind: the number of files, and the maximum number of flipped bits in each.
-const ROTTEN_FILES: usize = 4;
-const ROTTEN_BITS: u64 = 8;
-const IN_USE: &[&str] = &["suspect", "healthy"];
+const CORRUPT_FILES: usize = 4;
+const CORRUPT_BITS_MAX: u64 = 8;
+const IN_USE_STATES: &[&str] = &["suspect", "healthy"];
 
 struct Rig {
     cluster: Cluster,
@@ -34,10 +34,10 @@ struct Rig {
 
 impl Rig {
     fn new() -> Self {
-        Self::of(THREE)
+        Self::with_shape(THREE_NODES)
     }
 
-    fn of(shape: Shape) -> Self {
+    fn with_shape(shape: Shape) -> Self {
         let cluster = Cluster::start_on_mounts(shape, SEED);
         cluster.wait_for_leaders();
         Self {
@@ -62,8 +62,12 @@ impl Rig {
     /// Waits until every group has its leader on another node. A node whose disk hangs may not know that yet, because it must
     /// write to the disk before it follows another leader.
     fn wait_for_leaders_elsewhere(&self, node: u16) {
-        let (deadline, own) = (Instant::now() + PATIENCE, format!("n{node}/"));
-        let is_elsewhere = |group: &Value| group["leader"].as_str().is_some_and(|leader| !leader.starts_with(&own));
+        let (deadline, node_prefix) = (Instant::now() + WAIT_TIMEOUT, format!("n{node}/"));
+        let is_elsewhere = |group: &Value| {
+            group["leader"]
+                .as_str()
+                .is_some_and(|leader| !leader.starts_with(&node_prefix))
+        };
         while !self.cluster.status().0["groups"]
             .as_array()
             .expect("a list")
@@ -71,14 +75,14 @@ impl Rig {
             .all(is_elsewhere)
         {
             assert!(Instant::now() < deadline, "n{node} still leads");
-            thread::sleep(LOOK_EVERY);
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
     /// Waits until the journal lists these events for a node's shelf, in this order.
-    fn wait_for_events(&self, node: u16, wanted: &[&str]) {
+    fn wait_for_events(&self, node: u16, expected: &[&str]) {
         let shelf = format!("n{node}/shelf1");
-        self.cluster.wait_for_events(&["--shelf", &shelf], wanted);
+        self.cluster.wait_for_events(&["--shelf", &shelf], expected);
     }
 
     /// Checks that a shelf that is back in use can vote: with another node down, no commit is possible without this shelf.
@@ -106,16 +110,16 @@ fn i03_a_link_that_returns_brings_its_shelf_back_without_a_restart() {
     assert_eq!(replicas(&rig.cluster, node), [] as [Value; 0]);
     rig.assert_serves(node);
     rig.cluster.shelf(node, 1).end(cut);
-    rig.cluster.wait_for_shelf(node, 1, IN_USE);
+    rig.cluster.wait_for_shelf(node, 1, IN_USE_STATES);
     assert_eq!((replicas(&rig.cluster, node), rig.cluster.pid(node)), (before, pid));
     rig.cluster.wait_for_shelf(node, 1, &["healthy"]);
     rig.wait_for_events(
         node,
         &["shelf-failed", "shelf-link-down", "shelf-back", "shelf-healthy"],
     );
-    let told = rig.cluster.tool(&["events", "--shelf", &format!("n{node}/shelf1")]);
-    let told = String::from_utf8_lossy(&told.stdout);
-    assert!(told.contains("verdict: transient link"), "{told}");
+    let events_output = rig.cluster.tool(&["events", "--shelf", &format!("n{node}/shelf1")]);
+    let events_output = String::from_utf8_lossy(&events_output.stdout);
+    assert!(events_output.contains("verdict: transient link"), "{events_output}");
     rig.assert_votes(node);
 }
 
@@ -124,7 +128,7 @@ fn single_node_with_three_shelves_survives_the_loss_of_any_one() {
     if !may_mount() {
         return;
     }
-    let mut rig = Rig::of(SINGLE_NODE);
+    let mut rig = Rig::with_shape(SINGLE_NODE);
     let reader = Imap::log_in(rig.cluster.port(1, 143), "user2@demo.test", "demo");
     let mut reader = reader.expect("it lets in");
     reader.select("INBOX").expect("it is there");
@@ -139,7 +143,7 @@ fn single_node_with_three_shelves_survives_the_loss_of_any_one() {
         rig.assert_serves(1);
         reader.noop().expect("its session goes on");
         rig.cluster.shelf(1, shelf).end(cut);
-        rig.cluster.wait_for_shelf(1, shelf, IN_USE);
+        rig.cluster.wait_for_shelf(1, shelf, IN_USE_STATES);
     }
 }
 
@@ -148,7 +152,7 @@ fn corruption_on_a_single_node_is_repaired_in_place_and_set_aside() {
     if !may_mount() {
         return;
     }
-    let mut rig = Rig::of(SINGLE_NODE);
+    let mut rig = Rig::with_shape(SINGLE_NODE);
     // The body is so large and incompressible that corruption in the middle of the file must hit it.
     let noise = (0..4_000_u64).map(|line| {
         format!(
@@ -170,7 +174,7 @@ fn corruption_on_a_single_node_is_repaired_in_place_and_set_aside() {
     restart(&mut rig);
     for shelf in 1..=SINGLE_NODE.shelves {
         rig.cluster.kill(1);
-        let files = rig.cluster.shelf(1, shelf).files().join("db");
+        let files = rig.cluster.shelf(1, shelf).backing_dir().join("db");
         let bodies = fs::read_dir(files)
             .expect("it is there")
             .map(|entry| entry.expect("listed").path());
@@ -183,18 +187,21 @@ fn corruption_on_a_single_node_is_repaired_in_place_and_set_aside() {
         fs::write(&largest, bytes).expect("it can be written");
         restart(&mut rig);
 
-        let place = format!("n1/shelf{shelf}");
+        let shelf_name = format!("n1/shelf{shelf}");
         let scrubs = |rig: &Rig| {
             rig.cluster.wait_until_scrubbed(1, shelf);
-            let events = rig.cluster.events(&["--shelf", &place]).into_iter();
+            let events = rig.cluster.events(&["--shelf", &shelf_name]).into_iter();
             let kinds = ["shelf-scrubbed", "shelf-mended", "shelf-unmended"];
             events.filter(|kind| kinds.contains(&kind.as_str())).collect::<Vec<_>>()
         };
         // A replica that lacks this body may have requested it first, and so triggered the repair.
-        assert_ne!(scrubs(&rig)[0], "shelf-unmended", "{place}");
-        let aside = rig.cluster.shelf(1, shelf).files().join("damaged");
-        assert_eq!(fs::read_dir(aside).expect("it is there").count(), 1);
-        assert!(scrubs(&rig)[1..].iter().all(|kind| kind == "shelf-scrubbed"), "{place}");
+        assert_ne!(scrubs(&rig)[0], "shelf-unmended", "{shelf_name}");
+        let damaged_dir = rig.cluster.shelf(1, shelf).backing_dir().join("damaged");
+        assert_eq!(fs::read_dir(damaged_dir).expect("it is there").count(), 1);
+        assert!(
+            scrubs(&rig)[1..].iter().all(|kind| kind == "shelf-scrubbed"),
+            "{shelf_name}"
+        );
     }
 }
 
@@ -207,28 +214,28 @@ fn i08_restored_permissions_bring_a_shelf_back_without_a_restart() {
     let before = replicas(&rig.cluster, 2);
     // Remove the permissions twice: while the node starts, and while it runs.
     rig.cluster.kill(2);
-    let taken = rig.cluster.shelf(2, 1).inject(Fault::NoPermission);
+    let permission_fault = rig.cluster.shelf(2, 1).inject(Fault::NoPermission);
     rig.cluster.start_node(2);
     rig.cluster.wait_until_up(2);
     let shelf = rig.cluster.wait_for_shelf(2, 1, &["link-down"]);
     let reason = shelf["reason"].as_str().unwrap_or_default();
     assert!(reason.contains("Permission denied"), "{shelf}");
     rig.assert_serves(2);
-    rig.cluster.shelf(2, 1).end(taken);
-    rig.cluster.wait_for_shelf(2, 1, IN_USE);
+    rig.cluster.shelf(2, 1).end(permission_fault);
+    rig.cluster.wait_for_shelf(2, 1, IN_USE_STATES);
     // The shelf's open files keep working, so no write fails.
-    let taken = rig.cluster.shelf(2, 1).inject(Fault::NoPermission);
+    let permission_fault = rig.cluster.shelf(2, 1).inject(Fault::NoPermission);
     rig.cluster.wait_for_shelf(2, 1, &["link-down"]);
-    let told = rig.cluster.tool_json(&["shelf", "explain", "n2/shelf1"]).to_string();
-    assert!(told.contains("verdict: no permission"), "{told}");
-    rig.cluster.shelf(2, 1).end(taken);
-    rig.cluster.wait_for_shelf(2, 1, IN_USE);
+    let explanation = rig.cluster.tool_json(&["shelf", "explain", "n2/shelf1"]).to_string();
+    assert!(explanation.contains("verdict: no permission"), "{explanation}");
+    rig.cluster.shelf(2, 1).end(permission_fault);
+    rig.cluster.wait_for_shelf(2, 1, IN_USE_STATES);
     let read_only = rig.cluster.shelf(2, 1).inject(Fault::ReadOnly);
     rig.assert_serves(2);
     rig.cluster.wait_for_shelf(2, 1, &["link-down"]);
     rig.assert_serves(2);
     rig.cluster.shelf(2, 1).end(read_only);
-    rig.cluster.wait_for_shelf(2, 1, IN_USE);
+    rig.cluster.wait_for_shelf(2, 1, IN_USE_STATES);
     assert_eq!(replicas(&rig.cluster, 2), before);
     rig.assert_votes(2);
 }
@@ -243,26 +250,26 @@ fn hung_disk_loses_leadership_and_is_reused_when_it_recovers() {
     let before = replicas(&rig.cluster, node);
     let hang = Fault::Hang {
         calls: Calls::All,
-        lasting: None,
+        duration: None,
     };
     // A short hang: the shelf keeps its replicas, and other shelves take over leadership.
-    let held = rig.cluster.shelf(node, 1).inject(hang);
+    let injected_hang = rig.cluster.shelf(node, 1).inject(hang);
     rig.assert_serves(node);
     rig.wait_for_leaders_elsewhere(node);
     // On a busy machine the hang may already have lasted long enough to time out.
     rig.cluster.wait_for_shelf(node, 1, &["suspect", "stalled"]);
     rig.assert_serves(node);
-    rig.cluster.shelf(node, 1).end(held);
+    rig.cluster.shelf(node, 1).end(injected_hang);
     rig.cluster.wait_for_shelf(node, 1, &["healthy"]);
     assert_eq!(replicas(&rig.cluster, node), before);
     rig.wait_for_events(node, &["shelf-suspect", "shelf-healthy"]);
     // A long hang: operations that wait for the shelf time out.
-    let held = rig.cluster.shelf(node, 1).inject(hang);
+    let injected_hang = rig.cluster.shelf(node, 1).inject(hang);
     rig.assert_serves(node);
     rig.cluster.wait_for_shelf(node, 1, &["stalled"]);
     rig.assert_serves(node);
-    rig.cluster.shelf(node, 1).end(held);
-    rig.cluster.wait_for_shelf(node, 1, IN_USE);
+    rig.cluster.shelf(node, 1).end(injected_hang);
+    rig.cluster.wait_for_shelf(node, 1, IN_USE_STATES);
     assert_eq!(replicas(&rig.cluster, node), before);
     rig.assert_votes(node);
 }
@@ -274,7 +281,7 @@ fn i06_groups_regain_all_replicas_after_any_shelf_file_is_corrupted() {
     }
     let mut rig = Rig::new();
     (0..10).for_each(|_| rig.assert_serves(1));
-    for (kind, begins_anew) in [
+    for (kind, is_rebuilt) in [
         (FileKind::Identity, false),
         // No blob file exists before the first restart.
         (FileKind::Blob, false),
@@ -283,8 +290,8 @@ fn i06_groups_regain_all_replicas_after_any_shelf_file_is_corrupted() {
         let before = replicas(&rig.cluster, 2);
         rig.cluster.kill(2);
         // Corrupt the file while nothing reads it: the same byte is wrong from now on.
-        let rotten = rig.cluster.shelf(2, 1).rot(Files::Of(kind), 1, SEED);
-        assert_eq!(rotten.expect("a file can be changed").len(), 1, "{kind:?}");
+        let corrupted = rig.cluster.shelf(2, 1).rot(Files::Of(kind), 1, SEED);
+        assert_eq!(corrupted.expect("a file can be changed").len(), 1, "{kind:?}");
         rig.assert_serves(3);
         rig.cluster.start_node(2);
         rig.cluster.wait_until_up(2);
@@ -296,14 +303,18 @@ fn i06_groups_regain_all_replicas_after_any_shelf_file_is_corrupted() {
         let is_kept = |replica| before.contains(replica);
         assert_eq!(
             after.iter().any(is_kept),
-            !begins_anew,
+            !is_rebuilt,
             "{kind:?}: {after:?} after {before:?}"
         );
     }
     rig.wait_for_events(2, &["shelf-damaged", "shelf-back"]);
-    let kept = fs::read_dir(rig.cluster.shelf(2, 1).files().join("damaged")).expect("it is there");
-    let mut kept = kept.map(|entry| entry.expect("listed").file_name().to_string_lossy().into_owned());
-    assert!(kept.any(|name| name.starts_with("db-")), "the damaged database is kept");
+    let damaged_files = fs::read_dir(rig.cluster.shelf(2, 1).backing_dir().join("damaged")).expect("it is there");
+    let mut damaged_files =
+        damaged_files.map(|entry| entry.expect("listed").file_name().to_string_lossy().into_owned());
+    assert!(
+        damaged_files.any(|name| name.starts_with("db-")),
+        "the damaged database is kept"
+    );
     rig.assert_votes(2);
     rig.cluster.start_node(3);
     rig.cluster.wait_until_up(3);
@@ -317,12 +328,12 @@ fn heavily_corrupted_shelf_is_rebuilt_without_serving_bad_data() {
     if !may_mount() {
         return;
     }
-    let mut cluster = Cluster::start_on_mounts(THREE, SEED);
+    let mut cluster = Cluster::start_on_mounts(THREE_NODES, SEED);
     cluster.wait_for_leaders();
-    let mut letters = DeliveredMessages::default();
+    let mut messages = DeliveredMessages::default();
     // Each start flushes everything written since the previous start into new files.
     for _ in 0..3 {
-        letters.deliver(&cluster, 1, 20);
+        messages.deliver(&cluster, 1, 20);
         cluster.kill(2);
         cluster.start_node(2);
         cluster.wait_until_up(2);
@@ -332,33 +343,37 @@ fn heavily_corrupted_shelf_is_rebuilt_without_serving_bad_data() {
     cluster.kill(2);
     for (kind, seed) in [FileKind::Sst, FileKind::Blob]
         .into_iter()
-        .flat_map(|kind| (0..ROTTEN_BITS).map(move |seed| (kind, seed)))
+        .flat_map(|kind| (0..CORRUPT_BITS_MAX).map(move |seed| (kind, seed)))
     {
-        let rotten = cluster.shelf(2, 1).rot(Files::Of(kind), ROTTEN_FILES, seed);
+        let corrupted = cluster.shelf(2, 1).rot(Files::Of(kind), CORRUPT_FILES, seed);
         assert!(
-            !rotten.expect("files can be changed").is_empty(),
+            !corrupted.expect("files can be changed").is_empty(),
             "there is no {kind:?}"
         );
     }
     cluster.start_node(2);
     cluster.wait_until_up(2);
-    letters.assert_intact(&cluster);
+    messages.assert_intact(&cluster);
     cluster.wait_until_scrubbed(2, 1);
     cluster.wait_until_fully_replicated();
-    letters.assert_intact(&cluster);
+    messages.assert_intact(&cluster);
     let after = replicas(&cluster, 2);
     assert_eq!(after.len(), before.len(), "{after:?} after {before:?}");
     let is_new = |replica: &Value| !before.contains(replica);
     assert!(after.iter().all(is_new), "{after:?} after {before:?}");
     cluster.wait_for_events(&["--shelf", "n2/shelf1"], &["shelf-damaged", "shelf-back"]);
-    let explained = cluster.tool(&["events", "--shelf", "n2/shelf1"]);
-    let explained = String::from_utf8_lossy(&explained.stdout).into_owned();
-    assert!(explained.contains("media damage"), "{explained}");
-    let (_, rebuilt) = explained.rsplit_once("is in use again").expect("it is back");
-    assert!(rebuilt.contains("verdict: media damage"), "{explained}");
-    let kept = std::fs::read_dir(cluster.shelf(2, 1).files().join("damaged")).expect("it is there");
-    let mut kept = kept.map(|entry| entry.expect("listed").file_name().to_string_lossy().into_owned());
-    assert!(kept.any(|name| name.starts_with("db-")), "the damaged database is kept");
+    let events_output = cluster.tool(&["events", "--shelf", "n2/shelf1"]);
+    let events_output = String::from_utf8_lossy(&events_output.stdout).into_owned();
+    assert!(events_output.contains("media damage"), "{events_output}");
+    let (_, rebuilt) = events_output.rsplit_once("is in use again").expect("it is back");
+    assert!(rebuilt.contains("verdict: media damage"), "{events_output}");
+    let damaged_files = std::fs::read_dir(cluster.shelf(2, 1).backing_dir().join("damaged")).expect("it is there");
+    let mut damaged_files =
+        damaged_files.map(|entry| entry.expect("listed").file_name().to_string_lossy().into_owned());
+    assert!(
+        damaged_files.any(|name| name.starts_with("db-")),
+        "the damaged database is kept"
+    );
     let check = cluster.tool(&["check"]);
     assert!(check.status.success(), "{}", String::from_utf8_lossy(&check.stdout));
 }

@@ -10,13 +10,13 @@ use std::time::Instant;
 
 use chaos_tests::fault_fs::Mount;
 use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 /// Three nodes with one shelf each.
-pub(crate) const THREE: Shape = Shape {
+pub(crate) const THREE_NODES: Shape = Shape {
     nodes: 3,
     shelves: 1,
     groups: 2,
@@ -35,15 +35,15 @@ pub(crate) fn assert_serves_with(cluster: &Cluster, node: u16, delivered: &mut u
     // An identical message would be treated as a retry.
     let message = format!("Subject: {delivered}\r\n\r\n{body}\r\n");
     let to = ["user1@demo.test".to_owned()];
-    let taken = retry_while_temporary(ClientError::is_temporary, || {
+    let delivery = retry_while_temporary(ClientError::is_temporary, || {
         let mut lmtp = Smtp::connect(cluster.port(node, 24), SmtpProtocol::Lmtp)?;
         lmtp.deliver("a@client.example", &to, message.as_bytes()).remove(0)
     });
-    taken.unwrap_or_else(|trouble| panic!("n{node} does not take mail: {trouble}"));
+    delivery.unwrap_or_else(|error| panic!("n{node} does not take mail: {error}"));
     let selected = retry_while_temporary(ClientError::is_temporary, || {
         Imap::log_in(cluster.port(node, 143), &to[0], "demo")?.select("INBOX")
     });
-    let selected = selected.unwrap_or_else(|trouble| panic!("n{node} does not show mail: {trouble}"));
+    let selected = selected.unwrap_or_else(|error| panic!("n{node} does not show mail: {error}"));
     assert_eq!(selected.exists, *delivered, "at n{node}");
 }
 
@@ -54,7 +54,7 @@ pub(crate) struct DeliveredMessages {
 }
 
 impl DeliveredMessages {
-    const TO: &str = "user2@demo.test";
+    const RECIPIENT: &str = "user2@demo.test";
 
     /// Generates a message of up to about 30 kB, so that reading all of them touches many places on the disk.
     fn message(number: u32) -> String {
@@ -70,12 +70,12 @@ impl DeliveredMessages {
         for _ in 0..count {
             self.delivered += 1;
             let letter = Self::message(self.delivered);
-            let taken = retry_while_temporary(ClientError::is_temporary, || {
+            let delivery = retry_while_temporary(ClientError::is_temporary, || {
                 let mut lmtp = Smtp::connect(cluster.port(node, 24), SmtpProtocol::Lmtp)?;
-                lmtp.deliver("a@client.example", &[Self::TO.to_owned()], letter.as_bytes())
+                lmtp.deliver("a@client.example", &[Self::RECIPIENT.to_owned()], letter.as_bytes())
                     .remove(0)
             });
-            taken.unwrap_or_else(|trouble| panic!("n{node} does not take letter {}: {trouble}", self.delivered));
+            delivery.unwrap_or_else(|trouble| panic!("n{node} does not take letter {}: {trouble}", self.delivered));
         }
     }
 
@@ -83,16 +83,16 @@ impl DeliveredMessages {
     pub(crate) fn assert_intact(&self, cluster: &Cluster) {
         for node in cluster.nodes() {
             let read = retry_while_temporary(ClientError::is_temporary, || {
-                let mut imap = Imap::log_in(cluster.port(node, 143), Self::TO, "demo")?;
+                let mut imap = Imap::log_in(cluster.port(node, 143), Self::RECIPIENT, "demo")?;
                 imap.select("INBOX")?;
                 imap.fetch("1:*", "BODY.PEEK[]")
             });
-            let read = read.unwrap_or_else(|trouble| panic!("n{node} does not show the letters: {trouble}"));
+            let read = read.unwrap_or_else(|error| panic!("n{node} does not show the letters: {error}"));
             assert_eq!(read.len(), self.delivered as usize, "at n{node}");
             for (number, letter) in (1..).zip(read) {
-                let is_right = letter.octets.ends_with(Self::message(number).as_bytes());
+                let is_intact = letter.octets.ends_with(Self::message(number).as_bytes());
                 assert!(
-                    is_right,
+                    is_intact,
                     "letter {number} at n{node}: {:?}",
                     String::from_utf8_lossy(&letter.octets)
                 );
@@ -103,8 +103,8 @@ impl DeliveredMessages {
 
 /// Ids of the replicas that run on the first shelf of a node.
 pub(crate) fn replicas(cluster: &Cluster, node: u16) -> Vec<Value> {
-    let shown = cluster.tool_json(&["shelf", "show", &format!("n{node}/shelf1")]);
-    let replicas = shown["replicas"].as_array().expect("a list").iter();
+    let shelf_info = cluster.tool_json(&["shelf", "show", &format!("n{node}/shelf1")]);
+    let replicas = shelf_info["replicas"].as_array().expect("a list").iter();
     replicas.map(|replica| replica["replica"].clone()).collect()
 }
 
@@ -125,21 +125,21 @@ impl Rig {
 
     /// Returns a file's contents from the backing directory, bypassing all faults.
     pub(crate) fn read_backing_file(&self, path: &str) -> String {
-        std::fs::read_to_string(self.mount.files().join(path)).unwrap_or_else(|error| error.kind().to_string())
+        std::fs::read_to_string(self.mount.backing_dir().join(path)).unwrap_or_else(|error| error.kind().to_string())
     }
 
     /// Waits until a call hangs.
     pub(crate) fn wait_until_blocked(&self) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         while self.mount.blocked_calls() == 0 {
             assert!(Instant::now() < deadline, "no call hangs");
-            thread::sleep(LOOK_EVERY);
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
     /// A process that uses the mount.
     pub(crate) fn user(&self) -> User {
-        User::start(self.mount.at())
+        User::start(self.mount.mount_point())
     }
 }
 
@@ -181,7 +181,7 @@ impl User {
 
     /// Waits for the result of the pending operation.
     pub(crate) fn end(&mut self) -> Result<Value, String> {
-        let mut answer = self.answers.recv_timeout(PATIENCE).expect("an answer");
+        let mut answer = self.answers.recv_timeout(WAIT_TIMEOUT).expect("an answer");
         match answer["failed"].take() {
             Value::String(errno) => Err(errno),
             _ => Ok(answer["ok"].take()),
@@ -205,7 +205,7 @@ impl User {
     }
 
     /// Creates a file, makes it and its name durable, and leaves it open under `label`.
-    pub(crate) fn put(&mut self, label: &str, path: &str, text: &str) {
+    pub(crate) fn create_durable(&mut self, label: &str, path: &str, text: &str) {
         self.must_perform(json!(["open", label, path, "c"]));
         self.must_perform(json!(["write", label, 0, text]));
         self.must_perform(json!(["sync", label]));

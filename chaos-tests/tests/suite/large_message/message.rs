@@ -32,8 +32,8 @@ pub(crate) fn message(number: u64, bytes: usize) -> String {
     }
     text.truncate(bytes - 2);
     // The cut may have split a line ending.
-    let whole = text.trim_end_matches(['\r', '\n']).len();
-    text.truncate(whole);
+    let trimmed_len = text.trim_end_matches(['\r', '\n']).len();
+    text.truncate(trimmed_len);
     text.push_str("\r\n");
     text
 }

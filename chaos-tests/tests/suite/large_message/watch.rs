@@ -10,7 +10,7 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use chaos_tests::process::Cluster;
-use chaos_tests::process::limits::PATIENCE;
+use chaos_tests::process::limits::WAIT_TIMEOUT;
 use nix::unistd::Pid;
 
 /// Interval between memory samples.
@@ -18,18 +18,18 @@ const SAMPLE_INTERVAL: Duration = Duration::from_millis(5);
 /// Memory samples per metrics scrape.
 const SAMPLES_PER_SCRAPE: u32 = 16;
 /// Bytes of bodies that write buffers hold before they are flushed.
-const BUFFERS_FULL: i64 = 64 << 20;
+const FLUSH_THRESHOLD_BYTES: i64 = 64 << 20;
 /// Timeout for a metrics scrape, after which the sample is skipped.
 const SCRAPE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Silence after which a node counts as dead (`docs/developer/replication.md`).
-const DEAD_AFTER: Duration = Duration::from_millis(800);
+const DEAD_NODE_TIMEOUT: Duration = Duration::from_millis(800);
 /// Leaders that have not moved for this long count as stable while the cluster is healthy, because nodes check leader placement
 /// every three seconds.
-const LEADERS_STABLE_AFTER: Duration = Duration::from_secs(10);
+const STABLE_LEADER_PERIOD: Duration = Duration::from_secs(10);
 /// A silence this long can only be caused by a message, not by a busy machine.
 const STALL_THRESHOLD: Duration = Duration::from_secs(3);
 /// The metric for the time since another node was last heard from.
-const SILENCE: &str = "holdfast_node_silence_seconds";
+const SILENCE_METRIC: &str = "holdfast_node_silence_seconds";
 
 /// Highest values of one node, in bytes.
 #[derive(Clone, Copy, Default)]
@@ -41,7 +41,7 @@ struct Peaks {
 #[derive(Clone, Default)]
 struct NodeSamples {
     /// The peaks before and after the call of [`Watch::begin`].
-    before: Peaks,
+    baseline: Peaks,
     since: Peaks,
     /// The buffer size at the last sample, and how often it dropped sharply.
     buffers: i64,
@@ -73,8 +73,8 @@ impl Watch {
             ..Samples::default()
         }));
         let stop = Arc::new(AtomicBool::new(false));
-        let of_thread = (seen.clone(), stop.clone());
-        let thread = thread::spawn(move || sample_loop(&nodes, &of_thread.0, &of_thread.1));
+        let thread_state = (seen.clone(), stop.clone());
+        let thread = thread::spawn(move || sample_loop(&nodes, &thread_state.0, &thread_state.1));
         Self {
             seen,
             stop,
@@ -83,7 +83,7 @@ impl Watch {
     }
 
     fn samples(&self) -> MutexGuard<'_, Samples> {
-        guard(&self.seen)
+        lock_samples(&self.seen)
     }
 
     /// Whether every node has flushed full write buffers more than once. From then on, freed memory is reused.
@@ -104,11 +104,11 @@ impl Watch {
     /// Returns the location of each group's leader once the leaders are stable.
     pub(crate) fn stable_leaders(&self, cluster: &Cluster) -> Vec<(u64, Option<String>)> {
         let (mut leaders, mut since) = (self.leaders(cluster), Instant::now());
-        while since.elapsed() < LEADERS_STABLE_AFTER {
-            thread::sleep(LEADERS_STABLE_AFTER / 20);
-            let now = self.leaders(cluster);
-            if now != leaders {
-                (leaders, since) = (now, Instant::now());
+        while since.elapsed() < STABLE_LEADER_PERIOD {
+            thread::sleep(STABLE_LEADER_PERIOD / 20);
+            let current_leaders = self.leaders(cluster);
+            if current_leaders != leaders {
+                (leaders, since) = (current_leaders, Instant::now());
             }
         }
         leaders
@@ -130,7 +130,7 @@ impl Watch {
     pub(crate) fn assert_heartbeats_were_on_time(&self, cluster: &Cluster, leaders: &[(u64, Option<String>)]) {
         for node in cluster.nodes() {
             let metrics = wait_for_metrics(cluster.port(node, 91));
-            let silence = max_metric_value(&metrics, SILENCE, "quantile=\"0.95\"");
+            let silence = max_metric_value(&metrics, SILENCE_METRIC, "quantile=\"0.95\"");
             assert!(silence > 0.0, "n{node} does not tell how long the others were silent");
             assert!(
                 silence < STALL_THRESHOLD.as_secs_f64(),
@@ -141,36 +141,38 @@ impl Watch {
             .samples()
             .nodes
             .iter()
-            .any(|node| node.silence >= DEAD_AFTER.as_secs_f64());
-        let now = self.leaders(cluster);
+            .any(|node| node.silence >= DEAD_NODE_TIMEOUT.as_secs_f64());
+        let current_leaders = self.leaders(cluster);
         // If a slow disk was the cause, it has been reported by now.
         let was_slow = cluster.events(&[]).iter().any(|kind| kind == "shelf-suspect");
         if !was_silent && !was_slow {
-            assert_eq!(now, leaders, "leaders have changed: {self}");
+            assert_eq!(current_leaders, leaders, "leaders have changed: {self}");
         }
     }
 }
 
 impl NodeSamples {
     fn highest_memory(&self) -> i64 {
-        self.before.memory.max(self.since.memory)
+        self.baseline.memory.max(self.since.memory)
     }
 
     fn growth(&self) -> i64 {
-        let buffers = (self.since.buffers - self.before.buffers).max(0);
-        self.since.memory - self.before.memory - buffers
+        let buffers = (self.since.buffers - self.baseline.buffers).max(0);
+        self.since.memory - self.baseline.memory - buffers
     }
 
     fn add(&mut self, has_begun: bool, memory: Option<i64>, metrics: Option<&str>) {
-        let buffers = metrics.map(buffers);
+        let buffers = metrics.map(buffer_bytes);
         if let Some(metrics) = metrics {
-            self.silence = self.silence.max(max_metric_value(metrics, SILENCE, "quantile=\"1\""));
+            self.silence = self
+                .silence
+                .max(max_metric_value(metrics, SILENCE_METRIC, "quantile=\"1\""));
         }
         if let Some(buffers) = buffers {
-            self.written_out += u32::from(buffers < self.buffers / 2 && self.buffers > BUFFERS_FULL / 2);
+            self.written_out += u32::from(buffers < self.buffers / 2 && self.buffers > FLUSH_THRESHOLD_BYTES / 2);
             self.buffers = buffers;
         }
-        let highest = if has_begun { &mut self.since } else { &mut self.before };
+        let highest = if has_begun { &mut self.since } else { &mut self.baseline };
         highest.memory = highest.memory.max(memory.unwrap_or(0));
         highest.buffers = highest.buffers.max(buffers.unwrap_or(0));
     }
@@ -178,15 +180,15 @@ impl NodeSamples {
 
 impl fmt::Display for Watch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let seen = self.samples();
+        let samples = self.samples();
         let mib = |bytes: i64| bytes >> 20;
-        for (number, node) in (1..).zip(&seen.nodes) {
+        for (number, node) in (1..).zip(&samples.nodes) {
             writeln!(
                 f,
                 "n{number}: {} MiB (buffers {}) in the warm-up, {} MiB (buffers {}) since, grown by {} KiB; heard nothing \
                  for {} s at most",
-                mib(node.before.memory),
-                mib(node.before.buffers),
+                mib(node.baseline.memory),
+                mib(node.baseline.buffers),
                 mib(node.since.memory),
                 mib(node.since.buffers),
                 node.growth() >> 10,
@@ -207,17 +209,21 @@ impl Drop for Watch {
     }
 }
 
-fn guard(seen: &Mutex<Samples>) -> MutexGuard<'_, Samples> {
-    seen.lock().expect("nobody panics with it")
+fn lock_samples(samples: &Mutex<Samples>) -> MutexGuard<'_, Samples> {
+    samples.lock().expect("nobody panics with it")
 }
 
-fn sample_loop(nodes: &[(Pid, u16)], seen: &Mutex<Samples>, stop: &AtomicBool) {
+fn sample_loop(nodes: &[(Pid, u16)], samples: &Mutex<Samples>, stop: &AtomicBool) {
     for round in 0_u32.. {
         if stop.load(Ordering::Relaxed) {
             return;
         }
-        let highest: Vec<i64> = guard(seen).nodes.iter().map(NodeSamples::highest_memory).collect();
-        let found: Vec<_> = nodes
+        let highest: Vec<i64> = lock_samples(samples)
+            .nodes
+            .iter()
+            .map(NodeSamples::highest_memory)
+            .collect();
+        let readings: Vec<_> = nodes
             .iter()
             .zip(highest)
             .map(|((pid, port), highest)| {
@@ -228,9 +234,9 @@ fn sample_loop(nodes: &[(Pid, u16)], seen: &Mutex<Samples>, stop: &AtomicBool) {
             })
             .collect();
         thread::sleep(SAMPLE_INTERVAL);
-        let mut seen = guard(seen);
-        let has_begun = seen.has_begun;
-        for (node, (memory, metrics)) in seen.nodes.iter_mut().zip(found) {
+        let mut samples = lock_samples(samples);
+        let has_begun = samples.has_begun;
+        for (node, (memory, metrics)) in samples.nodes.iter_mut().zip(readings) {
             node.add(has_begun, memory, metrics.as_deref());
         }
     }
@@ -246,7 +252,7 @@ fn anonymous_bytes(pid: Pid) -> Option<i64> {
 
 /// Write buffers and block cache of a node, in bytes.
 #[expect(clippy::cast_possible_truncation, reason = "whole bytes, as a metric shows them")]
-fn buffers(metrics: &str) -> i64 {
+fn buffer_bytes(metrics: &str) -> i64 {
     let names = ["holdfast_shelf_write_buffer_bytes", "holdfast_block_cache_bytes"];
     names
         .map(|name| max_metric_value(metrics, name, ""))
@@ -265,7 +271,7 @@ fn max_metric_value(metrics: &str, name: &str, label: &str) -> f64 {
 
 /// Waits for the metrics of a node that may be busy.
 fn wait_for_metrics(port: u16) -> String {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     loop {
         if let Some(metrics) = metrics(port) {
             return metrics;

@@ -11,7 +11,7 @@ use std::thread;
 
 use chaos_tests::machines::check_host_support;
 use chaos_tests::process::client::retry_while_temporary;
-use chaos_tests::process::limits::PATIENCE;
+use chaos_tests::process::limits::WAIT_TIMEOUT;
 use chaos_tests::process::{Cluster, PrivateNetwork, Programs, Shape};
 use cluster_config::tls;
 use nix::sys::signal::{Signal, kill};
@@ -19,15 +19,15 @@ use nix::unistd::Pid;
 use rustls::pki_types::CertificateDer;
 use rustls::{ClientConfig, ClientConnection, StreamOwned};
 
-use super::{eventually, expect, join, until};
+use super::{eventually, expect, join, wait_until};
 use crate::pebble::Pebble;
 
 /// Set this environment variable to skip the test on a machine that cannot create namespaces.
 const SKIP_ENV: &str = "HOLDFAST_WITHOUT_NAMESPACES";
 /// A name in the cluster's own zone, which the CA therefore validates by DNS.
-const MAIL: &str = "mail.demo.test";
+const IN_ZONE_NAME: &str = "mail.demo.test";
 /// A name outside the cluster's zone, which the CA therefore validates by HTTP.
-const OLD: &str = "old.demo.test";
+const OUT_OF_ZONE_NAME: &str = "old.demo.test";
 const AUTOCONFIG: &str = "autoconfig.demo.test";
 const HOSTS: &str =
     "127.0.0.1 localhost old.demo.test autoconfig.demo.test mta-sts.demo.test\n127.0.0.99 autodiscover.demo.test\n";
@@ -39,34 +39,41 @@ fn certificates_survive_refusal_failover_node_join_and_quorum_loss() {
         assert!(std::env::var_os(SKIP_ENV).is_some(), "{reason}: set {SKIP_ENV}=1");
         return;
     }
-    let mut site = Fixture::start();
-    let first = refused_name_does_not_block_other_names(&site);
-    let renewed = the_next_leader_finishes_a_renewal(&mut site, &first);
-    a_new_node_gets_the_key_and_its_refusal_replaces_it(&mut site, &renewed);
-    node_serves_its_certificate_without_the_directory(&mut site);
+    let mut fixture = Fixture::start();
+    let first = refused_name_does_not_block_other_names(&fixture);
+    let renewed = the_next_leader_finishes_a_renewal(&mut fixture, &first);
+    a_new_node_gets_the_key_and_its_refusal_replaces_it(&mut fixture, &renewed);
+    node_serves_its_certificate_without_the_directory(&mut fixture);
 }
 
-fn refused_name_does_not_block_other_names(site: &Fixture) -> CertificateDer<'static> {
+fn refused_name_does_not_block_other_names(fixture: &Fixture) -> CertificateDer<'static> {
     let (first, settings) = (
-        site.wait_for_certificate(&[1, 2, 3], MAIL, None),
-        site.wait_for_certificate(&[1, 2, 3], AUTOCONFIG, None),
+        fixture.wait_for_certificate(&[1, 2, 3], IN_ZONE_NAME, None),
+        fixture.wait_for_certificate(&[1, 2, 3], AUTOCONFIG, None),
     );
     assert_ne!(first, settings);
     // The names that MTA-STS needs.
-    assert_eq!(site.wait_for_certificate(&[1, 2, 3], "mx.mail.demo.test", None), first);
-    assert_ne!(site.wait_for_certificate(&[1, 2, 3], "mta-sts.demo.test", None), first);
-    assert!(site.connect(1, OLD).is_err());
+    assert_eq!(
+        fixture.wait_for_certificate(&[1, 2, 3], "mx.mail.demo.test", None),
+        first
+    );
+    assert_ne!(
+        fixture.wait_for_certificate(&[1, 2, 3], "mta-sts.demo.test", None),
+        first
+    );
+    assert!(fixture.connect(1, OUT_OF_ZONE_NAME).is_err());
     let line = "certificate: old.demo.test has none, and gets no new one: the CA reported unauthorized";
-    eventually(&site.cluster, "status", 3, line);
-    site.cluster
+    eventually(&fixture.cluster, "status", 3, line);
+    fixture
+        .cluster
         .wait_for_events(&[], &["certificate-failed", "certificate-issued"]);
-    let listed = site.cluster.tool(&["certificate", "list"]);
+    let listing = fixture.cluster.tool(&["certificate", "list"]);
     assert!(
-        !String::from_utf8_lossy(&listed.stdout).contains("autodiscover"),
+        !String::from_utf8_lossy(&listing.stdout).contains("autodiscover"),
         "it leads elsewhere"
     );
     expect(
-        &site.cluster,
+        &fixture.cluster,
         "certificate renew www.demo.test",
         1,
         "is not a name of the service",
@@ -74,8 +81,11 @@ fn refused_name_does_not_block_other_names(site: &Fixture) -> CertificateDer<'st
     first
 }
 
-fn the_next_leader_finishes_a_renewal(site: &mut Fixture, first: &CertificateDer<'static>) -> CertificateDer<'static> {
-    let leader = site.cluster.wait_for_status(3)["groups"][0]["leader"]
+fn the_next_leader_finishes_a_renewal(
+    fixture: &mut Fixture,
+    first: &CertificateDer<'static>,
+) -> CertificateDer<'static> {
+    let leader = fixture.cluster.wait_for_status(3)["groups"][0]["leader"]
         .as_str()
         .expect("it is led")[1..2]
         .parse();
@@ -84,36 +94,42 @@ fn the_next_leader_finishes_a_renewal(site: &mut Fixture, first: &CertificateDer
     let mut sessions = Vec::from_iter(
         others
             .iter()
-            .map(|node| site.connect(*node, MAIL).expect("it is trusted")),
+            .map(|node| fixture.connect(*node, IN_ZONE_NAME).expect("it is trusted")),
     );
-    let issued = site.pebble.issued();
-    *site.door.lock().expect("it is whole") = ChallengeProxy {
-        ports: others.iter().map(|node| site.cluster.port(*node, 80)).collect(),
+    let issued_count = fixture.pebble.issued_count();
+    *fixture.door.lock().expect("it is whole") = ChallengeProxy {
+        ports: others.iter().map(|node| fixture.cluster.port(*node, 80)).collect(),
         blocked_name: None,
-        victim: Some(site.cluster.pid(leader)),
+        victim: Some(fixture.cluster.pid(leader)),
     };
     expect(
-        &site.cluster,
+        &fixture.cluster,
         "certificate renew Old.Demo.Test.",
         0,
         "old.demo.test\tvalid",
     );
-    assert!(!site.cluster.is_running(leader), "it was killed while the CA waited");
-    let renewed = site.wait_for_certificate(&others, MAIL, Some(first));
-    assert_eq!(site.wait_for_certificate(&others, OLD, None), renewed);
-    assert_eq!(site.pebble.issued(), issued + 1);
+    assert!(!fixture.cluster.is_running(leader), "it was killed while the CA waited");
+    let renewed = fixture.wait_for_certificate(&others, IN_ZONE_NAME, Some(first));
+    assert_eq!(fixture.wait_for_certificate(&others, OUT_OF_ZONE_NAME, None), renewed);
+    assert_eq!(fixture.pebble.issued_count(), issued_count + 1);
     for session in &mut sessions {
         session.get_mut().write_all(b"a NOOP\r\n").expect("it is open");
         assert!(line(session).starts_with("a OK"));
     }
-    site.cluster.start_node(leader);
-    assert_eq!(site.wait_for_certificate(&[leader], MAIL, Some(first)), renewed);
-    eventually(&site.cluster, "status", 0, "survives now");
+    fixture.cluster.start_node(leader);
+    assert_eq!(
+        fixture.wait_for_certificate(&[leader], IN_ZONE_NAME, Some(first)),
+        renewed
+    );
+    eventually(&fixture.cluster, "status", 0, "survives now");
     renewed
 }
 
-fn a_new_node_gets_the_key_and_its_refusal_replaces_it(site: &mut Fixture, before: &CertificateDer<'static>) {
-    let (cluster, issued) = (&mut site.cluster, site.pebble.issued());
+fn a_new_node_gets_the_key_and_its_refusal_replaces_it(
+    fixture: &mut Fixture,
+    old_certificate: &CertificateDer<'static>,
+) {
+    let (cluster, issued) = (&mut fixture.cluster, fixture.pebble.issued_count());
     let old = fs::read_to_string(cluster.file()).expect("the demo wrote it");
     let new = format!(
         "{old}\n[[node]]\nname = 'n4'\nhost = '127.0.0.1'\nbind = ['127.0.0.1']\nbase_port = {}\nstate_dir = 'n4'\n\
@@ -122,22 +138,27 @@ fn a_new_node_gets_the_key_and_its_refusal_replaces_it(site: &mut Fixture, befor
     );
     fs::write(cluster.file(), new).expect("it can be written");
     join(cluster, "add", 4);
-    assert_eq!(site.wait_for_certificate(&[4], MAIL, None), *before);
-    assert_eq!(site.pebble.issued(), issued);
+    assert_eq!(fixture.wait_for_certificate(&[4], IN_ZONE_NAME, None), *old_certificate);
+    assert_eq!(fixture.pebble.issued_count(), issued);
 
-    let stolen = site.keys_of(4);
-    eventually(&site.cluster, "node refuse n4 --accept-risk", 0, "is refused");
-    site.wait_for_certificate(&[1, 2, 3], MAIL, Some(before));
-    until("n1 has no key that n4 had", || site.keys_of(1).is_disjoint(&stolen));
+    let stolen_keys = fixture.keys_of(4);
+    eventually(&fixture.cluster, "node refuse n4 --accept-risk", 0, "is refused");
+    fixture.wait_for_certificate(&[1, 2, 3], IN_ZONE_NAME, Some(old_certificate));
+    wait_until("n1 has no key that n4 had", || {
+        fixture.keys_of(1).is_disjoint(&stolen_keys)
+    });
 }
 
-fn node_serves_its_certificate_without_the_directory(site: &mut Fixture) {
-    let before = site.wait_for_certificate(&[1], MAIL, None);
-    site.cluster.kill_all(&[1, 2, 3]);
-    fs::remove_dir_all(site.cluster.node_dir(1).join("shelf1")).expect("it was there");
-    site.cluster.start_node(1);
-    site.cluster.wait_until_up(1);
-    assert_eq!(leaf(&site.connect(1, MAIL).expect("it is trusted at once")), before);
+fn node_serves_its_certificate_without_the_directory(fixture: &mut Fixture) {
+    let certificate = fixture.wait_for_certificate(&[1], IN_ZONE_NAME, None);
+    fixture.cluster.kill_all(&[1, 2, 3]);
+    fs::remove_dir_all(fixture.cluster.node_dir(1).join("shelf1")).expect("it was there");
+    fixture.cluster.start_node(1);
+    fixture.cluster.wait_until_up(1);
+    assert_eq!(
+        leaf(&fixture.connect(1, IN_ZONE_NAME).expect("it is trusted at once")),
+        certificate
+    );
 }
 
 type Session = BufReader<StreamOwned<ClientConnection, TcpStream>>;
@@ -159,13 +180,13 @@ impl Fixture {
             groups: 1,
             accounts: 1,
         };
-        let mut cluster = Cluster::start_with_spare_ports(shape, Programs::get(), 1);
+        let mut cluster = Cluster::start_with_spare_ports(shape, Programs::under_test(), 1);
         expect(&cluster, "certificate list", 1, "without [acme]");
         let pebble = Pebble::new("127.0.0.1");
-        let binding = pebble.demand_binding();
+        let binding = pebble.require_account_binding();
         let door = ChallengeProxy::open(ChallengeProxy {
             ports: cluster.nodes().map(|node| cluster.port(node, 80)).collect(),
-            blocked_name: Some(OLD),
+            blocked_name: Some(OUT_OF_ZONE_NAME),
             victim: None,
         });
         let process = shell(&pebble.run());
@@ -195,7 +216,7 @@ impl Fixture {
             "[acme]\ndirectory = '{directory}'\nroot = {root:?}\ncontact = 'ann@demo.test'\n{binding}\n[limits]"
         );
         let names = |line: &str| match line.starts_with("names = ") {
-            true => format!("names = ['{MAIL}', '{OLD}']\n"),
+            true => format!("names = ['{IN_ZONE_NAME}', '{OUT_OF_ZONE_NAME}']\n"),
             false => format!("{line}\n"),
         };
         let text: String = text.replace("[limits]", &acme).lines().map(names).collect();
@@ -210,7 +231,7 @@ impl Fixture {
             .with_no_client_auth();
         let connection = ClientConnection::new(Arc::new(config), name.try_into().expect("a name"));
         let socket = TcpStream::connect(("127.0.0.1", self.cluster.port(node, 993)))?;
-        socket.set_read_timeout(Some(PATIENCE))?;
+        socket.set_read_timeout(Some(WAIT_TIMEOUT))?;
         let mut session = BufReader::new(StreamOwned::new(connection.expect("it is set up"), socket));
         session.read_line(&mut String::new())?;
         Ok(session)
@@ -224,18 +245,20 @@ impl Fixture {
         name: &'static str,
         former: Option<&CertificateDer<'static>>,
     ) -> CertificateDer<'static> {
-        let look = || {
-            let shown = nodes
+        let poll = || {
+            let certificates = nodes
                 .iter()
                 .map(|node| self.connect(*node, name).map(|session| leaf(&session)));
-            let mut shown = shown
+            let mut certificates = certificates
                 .collect::<Result<Vec<_>, _>>()
                 .map_err(|error| error.to_string())?;
-            shown.dedup();
-            let only = shown.pop().filter(|only| shown.is_empty() && Some(only) != former);
+            certificates.dedup();
+            let only = certificates
+                .pop()
+                .filter(|only| certificates.is_empty() && Some(only) != former);
             only.ok_or_else(|| "not all show a new one".to_owned())
         };
-        retry_while_temporary(|_| true, look).expect(name)
+        retry_while_temporary(|_| true, poll).expect(name)
     }
 
     /// Waits until a node has stored private keys, and returns them.
@@ -266,8 +289,8 @@ struct ChallengeProxy {
 impl ChallengeProxy {
     fn open(self) -> Arc<Mutex<Self>> {
         let listener = TcpListener::bind("127.0.0.1:80").expect("the network is new");
-        let door = Arc::new(Mutex::new(self));
-        let shared = door.clone();
+        let proxy = Arc::new(Mutex::new(self));
+        let shared = proxy.clone();
         thread::spawn(move || {
             for mut stream in listener.incoming().flatten() {
                 let lines = BufReader::new(&stream).lines().map_while(Result::ok);
@@ -279,23 +302,23 @@ impl ChallengeProxy {
                 let _ = write!(stream, "HTTP/1.0 200 OK\r\n\r\n{body}");
             }
         });
-        door
+        proxy
     }
 
     fn answer(&mut self, head: &str) -> String {
         if let Some(victim) = self.victim.take() {
             kill(victim, Signal::SIGKILL).expect("it runs");
         }
-        let ask = |port: &u16| {
+        let fetch_response = |port: &u16| {
             let (mut stream, mut response) = (TcpStream::connect(("127.0.0.1", *port)).ok()?, String::new());
             write!(stream, "{head}Connection: close\r\n\r\n").ok()?;
             stream.read_to_string(&mut response).ok()?;
             Some(response.split_once("\r\n\r\n")?.1.to_owned())
         };
         // A node that has not started yet does not block an order.
-        let mut bodies: BTreeSet<String> = self.ports.iter().filter_map(ask).collect();
-        let is_passed = bodies.len() == 1 && self.blocked_name.is_none_or(|name| !head.contains(name));
-        bodies.pop_first().filter(|_| is_passed).unwrap_or_default()
+        let mut bodies: BTreeSet<String> = self.ports.iter().filter_map(fetch_response).collect();
+        let is_forwarded = bodies.len() == 1 && self.blocked_name.is_none_or(|name| !head.contains(name));
+        bodies.pop_first().filter(|_| is_forwarded).unwrap_or_default()
     }
 }
 

@@ -16,9 +16,9 @@ use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 use rustls::{ClientConfig, ClientConnection, HandshakeKind, RootCertStore, StreamOwned};
 
-use super::{check_output, deliver, eventually, expect, node_program, until};
+use super::{check_output, deliver, eventually, expect, run_node_binary, wait_until};
 
-const RENEWED: &str = "renewed.key";
+const RENEWED_KEY_FILE: &str = "renewed.key";
 const SHAPE: Shape = Shape {
     nodes: 3,
     shelves: 1,
@@ -30,11 +30,11 @@ const SHAPE: Shape = Shape {
 fn keys_renew_with_a_node_down_and_old_or_stolen_keys_are_rejected() {
     let mut cluster = Cluster::start(SHAPE);
     wait_for_renewals(&cluster, &[0, 0, 0]);
-    let program = MailClient::shared_by(&cluster, 1, 3);
+    let client = MailClient::wait_for_resumption(&cluster, 1, 3);
 
-    renew_while_a_node_is_away(&mut cluster);
-    MailClient::shared_by(&cluster, 1, 2);
-    assert!(program.resumes(&cluster, 2), "the secret is only sealed anew");
+    renew_while_a_node_is_down(&mut cluster);
+    MailClient::wait_for_resumption(&cluster, 1, 2);
+    assert!(client.resumes(&cluster, 2), "the secret is only sealed anew");
     former_key_is_rejected(&mut cluster);
     a_new_certificate_replaces_the_key(&mut cluster);
 
@@ -54,7 +54,7 @@ fn single_node_renews_its_key_and_can_be_restored() {
     cluster.start_node(1);
     cluster.wait_until_up(1);
     // The shelf cannot prove that it holds all acknowledged writes.
-    until("it serves", || {
+    wait_until("it serves", || {
         let _ = cluster.tool(&["group", "recover", "--accept-data-loss"]);
         cluster.status().0["groups"][0]["leader"].is_string()
     });
@@ -99,21 +99,21 @@ fn restore_n3_on_the_machine_of_n2(cluster: &Cluster) {
     let (file, dir) = (cluster.dir().join("swapped.toml"), cluster.node_dir(2));
     fs::write(&file, swapped).expect("it can be written");
     let mut tool = Command::new(directory().join("holdfast"));
-    let refused = tool.arg("--config").arg(&file).args(["node", "restore", "n3"]).output();
-    check_output(&refused.expect("it runs"), 1, "run holdfast node restore n2").unwrap();
+    let refusal = tool.arg("--config").arg(&file).args(["node", "restore", "n3"]).output();
+    check_output(&refusal.expect("it runs"), 1, "run holdfast node restore n2").unwrap();
 
-    let mut carried = vec!["node", "restore", "n3", "--out", dir.to_str().expect("UTF-8")];
-    check_output(&cluster.tool(&carried), 1, "node n3 still answers").unwrap();
-    carried.push("--accept-risk");
-    with_recovery_key(cluster, &carried);
+    let mut restore_args = vec!["node", "restore", "n3", "--out", dir.to_str().expect("UTF-8")];
+    check_output(&cluster.tool(&restore_args), 1, "node n3 still answers").unwrap();
+    restore_args.push("--accept-risk");
+    with_recovery_key(cluster, &restore_args);
     // The misplaced node has the same ports as the real n3, so it must have exited before opening any port.
     let mut node = Command::new(directory().join("holdfast-node"));
-    let ended = node.arg("--config").arg(&file).args(["--node", "n3"]).output();
-    check_output(&ended.expect("it runs"), 1, "shelf1 belongs to node n2").unwrap();
+    let node_output = node.arg("--config").arg(&file).args(["--node", "n3"]).output();
+    check_output(&node_output.expect("it runs"), 1, "shelf1 belongs to node n2").unwrap();
 
-    let refused = String::from_utf8(cluster.tool(&["node", "restore", "n2"]).stderr).expect("UTF-8");
-    assert!(refused.contains("has the files of n3, not of n2"), "{refused}");
-    let (_, files) = refused.rsplit_once(": ").expect("a list");
+    let refusal = String::from_utf8(cluster.tool(&["node", "restore", "n2"]).stderr).expect("UTF-8");
+    assert!(refusal.contains("has the files of n3, not of n2"), "{refusal}");
+    let (_, files) = refusal.rsplit_once(": ").expect("a list");
     for file in files.split_whitespace() {
         fs::remove_file(file).expect("it is there");
     }
@@ -128,12 +128,12 @@ fn lose_system_disk(cluster: &Cluster, node: u16) {
     }
 }
 
-fn renew_while_a_node_is_away(cluster: &mut Cluster) {
-    let of_tool = cluster.dir().join("admin").join(INVENTORY_FILE);
-    let unused = fs::read(&of_tool).expect("the tool wrote it");
+fn renew_while_a_node_is_down(cluster: &mut Cluster) {
+    let tool_inventory = cluster.dir().join("admin").join(INVENTORY_FILE);
+    let old_inventory = fs::read(&tool_inventory).expect("the tool wrote it");
     cluster.stop_node(3);
     cluster.stop_node(2);
-    let obstacle = cluster.node_dir(2).join(format!("{RENEWED}.tmp"));
+    let obstacle = cluster.node_dir(2).join(format!("{RENEWED_KEY_FILE}.tmp"));
     fs::create_dir(&obstacle).expect("it is new");
     start_a_month_later(cluster, 2);
     eventually(cluster, "status", 3, "it cannot renew its key");
@@ -144,7 +144,7 @@ fn renew_while_a_node_is_away(cluster: &mut Cluster) {
     wait_for_renewals(cluster, &[1, 1, 0]);
 
     // Neither n3 nor this tool knows of the new keys.
-    fs::write(of_tool, unused).expect("it can be written");
+    fs::write(tool_inventory, old_inventory).expect("it can be written");
     expect(cluster, "shelf show n1/shelf1", 0, "shelf1");
     cluster.start_node(3);
     cluster.wait_until_up(3);
@@ -155,8 +155,11 @@ fn renew_while_a_node_is_away(cluster: &mut Cluster) {
 /// The directory is unavailable in this state, so only the inventory files record the keys.
 fn former_key_is_rejected(cluster: &mut Cluster) {
     cluster.kill_all(&[1, 2, 3]);
-    let (renewed, aside) = (cluster.node_dir(2).join(RENEWED), cluster.dir().join(RENEWED));
-    fs::rename(&renewed, &aside).expect("it is on the same disk");
+    let (renewed, moved_key) = (
+        cluster.node_dir(2).join(RENEWED_KEY_FILE),
+        cluster.dir().join(RENEWED_KEY_FILE),
+    );
+    fs::rename(&renewed, &moved_key).expect("it is on the same disk");
     cluster.start_node(2);
     eventually(
         cluster,
@@ -165,27 +168,27 @@ fn former_key_is_rejected(cluster: &mut Cluster) {
         "presented a key that is no longer valid",
     );
     cluster.start_node(3);
-    until("n2 is told", || !cluster.is_running(2));
+    wait_until("n2 is told", || !cluster.is_running(2));
     let log = fs::read_to_string(cluster.node_dir(2).join("log")).expect("it has one");
-    let told = "says node n3, and no other node answers it. This state directory is an old copy";
+    let expected_log_text = "says node n3, and no other node answers it. This state directory is an old copy";
     assert!(
-        log.contains(told) && log.contains("holdfast ca issue --node n2"),
+        log.contains(expected_log_text) && log.contains("holdfast ca issue --node n2"),
         "{log}"
     );
-    fs::rename(aside, renewed).expect("it is on the same disk");
+    fs::rename(moved_key, renewed).expect("it is on the same disk");
     // By the real clock, the node's key was created in the future, so the node would renew the key.
     start_a_month_later(cluster, 1);
 }
 
 fn a_new_certificate_replaces_the_key(cluster: &mut Cluster) {
-    let (own, new) = (cluster.node_dir(2), cluster.dir().join("new"));
-    let [from, out] = [&own, &new].map(|dir| dir.to_str().expect("UTF-8"));
+    let (state_dir, new) = (cluster.node_dir(2), cluster.dir().join("new"));
+    let [from, out] = [&state_dir, &new].map(|dir| dir.to_str().expect("UTF-8"));
     with_recovery_key(cluster, &["ca", "issue", "--node", "n2", "--from", from, "--out", out]);
     let swap = || {
-        for [here, there] in ["node.pem", "node.key"].map(|file| [own.join(file), new.join(file)]) {
-            let [ours, theirs] = [&here, &there].map(|file| fs::read(file).expect("it is there"));
-            fs::write(here, theirs).expect("it can be written");
-            fs::write(there, ours).expect("it can be written");
+        for [current_path, new_path] in ["node.pem", "node.key"].map(|file| [state_dir.join(file), new.join(file)]) {
+            let [ours, theirs] = [&current_path, &new_path].map(|file| fs::read(file).expect("it is there"));
+            fs::write(current_path, theirs).expect("it can be written");
+            fs::write(new_path, ours).expect("it can be written");
         }
     };
     swap();
@@ -194,7 +197,7 @@ fn a_new_certificate_replaces_the_key(cluster: &mut Cluster) {
     cluster.stop_node(2);
     swap();
     check_output(
-        &node_program(cluster, 2, &[]),
+        &run_node_binary(cluster, 2, &[]),
         78,
         "the key of node n2 no longer counts",
     )
@@ -206,13 +209,17 @@ fn a_new_certificate_replaces_the_key(cluster: &mut Cluster) {
 }
 
 fn keys_of_refused_node_are_rejected(cluster: &Cluster) {
-    let program = MailClient::shared_by(cluster, 3, 1);
+    let client = MailClient::wait_for_resumption(cluster, 3, 1);
     eventually(cluster, "node refuse n3 --accept-risk", 0, "is refused");
-    until("n3 stops", || !cluster.is_running(3));
-    assert!(is_answered(cluster, &cluster.dir().join("admin"), "admin"));
-    assert!(!is_answered(cluster, &cluster.node_dir(3), "node"));
-    until("n1 has other ticket keys", || !program.resumes(cluster, 1));
-    MailClient::shared_by(cluster, 1, 2);
+    wait_until("n3 stops", || !cluster.is_running(3));
+    assert!(is_accepted_by_admin_port(
+        cluster,
+        &cluster.dir().join("admin"),
+        "admin"
+    ));
+    assert!(!is_accepted_by_admin_port(cluster, &cluster.node_dir(3), "node"));
+    wait_until("n1 has other ticket keys", || !client.resumes(cluster, 1));
+    MailClient::wait_for_resumption(cluster, 1, 2);
 }
 
 fn start_a_month_later(cluster: &mut Cluster, node: u16) {
@@ -223,25 +230,28 @@ fn start_a_month_later(cluster: &mut Cluster, node: u16) {
 
 /// Waits until the tool and all running nodes have saved keys with this renewal count.
 #[track_caller]
-fn wait_for_renewals(cluster: &Cluster, wanted: &[u32]) {
+fn wait_for_renewals(cluster: &Cluster, expected: &[u32]) {
     let renewals = |dir: &Path| {
-        let known = Inventory::load(dir).expect("it is whole")?;
-        let keys = known.nodes.iter().map(|node| Some(known.key(node.id)?.renewals));
+        let inventory = Inventory::load(dir).expect("it is whole")?;
+        let keys = inventory
+            .nodes
+            .iter()
+            .map(|node| Some(inventory.key(node.id)?.renewals));
         keys.collect::<Option<Vec<_>>>()
     };
-    until(&format!("keys are renewed {wanted:?} times"), || {
+    wait_until(&format!("keys are renewed {expected:?} times"), || {
         let _ = cluster.status();
         let running = cluster.nodes().filter(|node| cluster.is_running(*node));
         let mut dirs = running
             .map(|node| cluster.node_dir(node))
             .chain([cluster.dir().join("admin")]);
-        dirs.all(|dir| renewals(&dir).is_some_and(|found| found == wanted))
+        dirs.all(|dir| renewals(&dir).is_some_and(|found| found == expected))
     });
 }
 
 fn with_recovery_key(cluster: &Cluster, arguments: &[&str]) {
-    let said = cluster.output_line_starting_with("recovery key of this cluster");
-    let (_, key) = said.rsplit_once(' ').expect("a key");
+    let key_line = cluster.output_line_starting_with("recovery key of this cluster");
+    let (_, key) = key_line.rsplit_once(' ').expect("a key");
     check_output(&cluster.tool_with_stdin(key, arguments), 0, "").unwrap();
 }
 
@@ -252,9 +262,9 @@ fn connect(config: Arc<ClientConfig>, port: u16) -> StreamOwned<ClientConnection
 }
 
 /// Whether the admin port of n1 answers a client that presents these certificate files.
-fn is_answered(cluster: &Cluster, dir: &Path, name: &str) -> bool {
-    let own = Credentials::load(&CertificateFiles::named(dir, name), &dir.join(tls::AUTHORITY_FILE));
-    let config = tls::admin_client_config(&own.expect("they can be read")).expect("they fit");
+fn is_accepted_by_admin_port(cluster: &Cluster, dir: &Path, name: &str) -> bool {
+    let credentials = Credentials::load(&CertificateFiles::named(dir, name), &dir.join(tls::AUTHORITY_FILE));
+    let config = tls::admin_client_config(&credentials.expect("they can be read")).expect("they fit");
     let mut stream = connect(Arc::new(config), cluster.port(1, 90));
     stream.write_all(b"GET / HTTP/1.1\r\nhost: n1\r\n\r\n").is_ok() && stream.read_exact(&mut [0]).is_ok()
 }
@@ -265,15 +275,15 @@ struct MailClient(Arc<ClientConfig>);
 impl MailClient {
     /// Waits until a TLS session with one node can be resumed at the other node, and returns the client that resumed it.
     #[track_caller]
-    fn shared_by(cluster: &Cluster, first: u16, second: u16) -> Self {
+    fn wait_for_resumption(cluster: &Cluster, first: u16, second: u16) -> Self {
         let mut roots = RootCertStore::empty();
         let authority = CertificateDer::from_pem_file(cluster.node_dir(1).join(tls::AUTHORITY_FILE));
         roots.add(authority.expect("it can be read")).expect("it is a CA");
         let attempt = || {
             let config = ClientConfig::builder().with_root_certificates(roots.clone());
-            let program = Self(Arc::new(config.with_no_client_auth()));
-            (!program.resumes(cluster, first) && program.resumes(cluster, second))
-                .then_some(program)
+            let client = Self(Arc::new(config.with_no_client_auth()));
+            (!client.resumes(cluster, first) && client.resumes(cluster, second))
+                .then_some(client)
                 .ok_or(())
         };
         retry_while_temporary(|()| true, attempt).expect("both nodes have the same ticket keys")

@@ -6,11 +6,11 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 
 use chaos_tests::process::client::{ClientError, Imap, retry_while_temporary};
-use chaos_tests::process::limits::LOOK_EVERY;
+use chaos_tests::process::limits::POLL_INTERVAL;
 use chaos_tests::process::{Cluster, Programs, Shape};
 use serde_json::Value;
 
-use super::{USER, check_output, deliver, eventually, expect, join, until};
+use super::{USER, check_output, deliver, eventually, expect, join, wait_until};
 
 const NEW_USER: &str = "new@demo.test";
 
@@ -22,17 +22,17 @@ fn one_shelf_grows_to_three_nodes_and_five_voters_and_back_under_clients() {
         groups: 1,
         accounts: 1,
     };
-    let mut cluster = Cluster::start_with_spare_ports(shape, Programs::get(), 2);
+    let mut cluster = Cluster::start_with_spare_ports(shape, Programs::under_test(), 2);
     let mut reader = Imap::log_in(cluster.port(1, 143), USER, "demo").expect("it is served");
     let (port, (stop, stopped)) = (cluster.port(1, 24), mpsc::channel::<()>());
     deliver(port, 0);
     let sender = thread::spawn(move || {
-        let mut taken = 1;
-        while stopped.recv_timeout(LOOK_EVERY) == Err(RecvTimeoutError::Timeout) {
-            deliver(port, taken);
-            taken += 1;
+        let mut accepted = 1;
+        while stopped.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+            deliver(port, accepted);
+            accepted += 1;
         }
-        taken
+        accepted
     });
 
     expect(&cluster, "group resize --replicas 2", 2, "1, 3, 5");
@@ -65,21 +65,21 @@ fn one_shelf_grows_to_three_nodes_and_five_voters_and_back_under_clients() {
     wait_for_voters(&cluster, &[3, 3, 3]);
 
     drop(stop);
-    let taken = sender.join().expect("every message is taken");
+    let accepted = sender.join().expect("every message is taken");
     cluster.wait_until_delivered();
-    assert_eq!(reader.select("INBOX").expect("its session goes on").exists, taken);
+    assert_eq!(reader.select("INBOX").expect("its session goes on").exists, accepted);
 
     // The first machine dies, and the groups shrink to the remaining nodes.
     cluster.kill(1);
     eventually(&cluster, "group resize --replicas 1 --accept-risk", 0, "group: 1");
-    until("each mail group has one replica", || {
-        sizes(&cluster.status().0)[1..] == [1, 1]
+    wait_until("each mail group has one replica", || {
+        group_sizes(&cluster.status().0)[1..] == [1, 1]
     });
-    for (node, user, password, count) in [(2, USER, "demo", taken), (3, NEW_USER, "a-long-password", 0)] {
-        let shown = retry_while_temporary(ClientError::is_temporary, || {
+    for (node, user, password, count) in [(2, USER, "demo", accepted), (3, NEW_USER, "a-long-password", 0)] {
+        let selection = retry_while_temporary(ClientError::is_temporary, || {
             Imap::log_in(cluster.port(node, 143), user, password)?.select("INBOX")
         });
-        assert_eq!(shown.expect("it is served").exists, count);
+        assert_eq!(selection.expect("it is served").exists, count);
     }
 }
 
@@ -99,7 +99,7 @@ fn add_nodes(cluster: &mut Cluster) {
     }
 }
 
-fn sizes(status: &Value) -> Vec<usize> {
+fn group_sizes(status: &Value) -> Vec<usize> {
     let groups = status["groups"].as_array().expect("a list").iter();
     groups
         .map(|group| group["replicas"].as_array().expect("a list").len())
@@ -109,11 +109,11 @@ fn sizes(status: &Value) -> Vec<usize> {
 /// Waits until the cluster is healthy, and the groups have the given number of voters and no learners.
 #[track_caller]
 fn wait_for_voters(cluster: &Cluster, voters: &[usize]) {
-    let look = || {
+    let poll = || {
         let (status, code) = cluster.status();
         let groups = status["groups"].to_string();
-        let is_so = code == Some(0) && sizes(&status) == voters && !groups.contains("learner");
-        is_so.then_some(()).ok_or(groups)
+        let is_reached = code == Some(0) && group_sizes(&status) == voters && !groups.contains("learner");
+        is_reached.then_some(()).ok_or(groups)
     };
-    retry_while_temporary(|_| true, look).expect("the goal is reached");
+    retry_while_temporary(|_| true, poll).expect("the goal is reached");
 }

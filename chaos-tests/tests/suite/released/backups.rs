@@ -23,10 +23,14 @@ fn the_backup_of_each_release_decrypts_and_replays_as_it_did() {
         run(Command::new("tar").args(["--zstd", "-xf"]).arg(&packed));
         let mut check = Command::new(process::directory().join("holdfast"));
         check.args(["backup", "check"]).arg(dir.path().join("archive"));
-        let told = run(check.args(["--key", "backup.key", "--json"]));
+        let actual = run(check.args(["--key", "backup.key", "--json"]));
         let recorded = fs::read(dir.path().join("checked.json")).expect("it was packed");
-        let [told, recorded] = [told, recorded].map(|json| serde_json::from_slice::<Value>(&json).expect("JSON"));
+        let [actual, recorded] = [actual, recorded].map(|json| serde_json::from_slice::<Value>(&json).expect("JSON"));
         assert!(recorded["replayed"]["messages"].as_u64() > Some(0), "{recorded}");
-        assert!(contains_recorded(&told, &recorded), "{}: {told:#}", packed.display());
+        assert!(
+            contains_recorded(&actual, &recorded),
+            "{}: {actual:#}",
+            packed.display()
+        );
     }
 }

@@ -14,26 +14,27 @@ use serde_json::{Value, json};
 
 use super::recorded::Recorded;
 use super::{
-    PASSWORD, assert_mail_intact, assert_still_queued, assert_success, assert_tool_output, raise, reinstate_accounts,
+    PASSWORD, assert_mail_intact, assert_still_queued, assert_success, assert_tool_output, raise_level,
+    reinstate_accounts,
 };
 
-fn text(path: &Path) -> &str {
+fn path_str(path: &Path) -> &str {
     path.to_str().expect("UTF-8")
 }
 
 /// Makes a backup beside the cluster's directory, and returns its location.
 fn back_up(cluster: &Cluster) -> String {
-    let place = cluster.dir().with_file_name("backup");
-    fs::create_dir(&place).expect("a directory can be made");
-    assert_success(&cluster.tool(&["backup", "run", "--to", text(&place)]));
-    text(&place).to_owned()
+    let destination = cluster.dir().with_file_name("backup");
+    fs::create_dir(&destination).expect("a directory can be made");
+    assert_success(&cluster.tool(&["backup", "run", "--to", path_str(&destination)]));
+    path_str(&destination).to_owned()
 }
 
 /// Recovers as an administrator who has also lost the recovery key.
 pub(super) fn on_one_node_with_the_backup_key(cluster: &mut Cluster) {
-    let place = back_up(cluster);
+    let destination = back_up(cluster);
     let key = cluster.destroy_all_nodes(1, 3).join("admin/backup.key");
-    cluster.start_demo_with(&["--restore-from", &place, "--key", text(&key)]);
+    cluster.start_demo_with(&["--restore-from", &destination, "--key", path_str(&key)]);
     assert!(
         cluster
             .output_line_starting_with("recovery key")
@@ -41,8 +42,8 @@ pub(super) fn on_one_node_with_the_backup_key(cluster: &mut Cluster) {
     );
 }
 
-fn wait_for(what: &str, holds: impl Fn() -> bool) {
-    retry_while_temporary(|()| true, || holds().then_some(()).ok_or(())).expect(what);
+fn wait_for(what: &str, condition: impl Fn() -> bool) {
+    retry_while_temporary(|()| true, || condition().then_some(()).ok_or(())).expect(what);
 }
 
 /// Returns the Message-IDs of outbound mail that is queued for this reason.
@@ -90,7 +91,7 @@ fn assert_refused(former: &Path) {
 fn cluster_is_rebuilt_from_backup_and_recovery_key_without_resending() {
     let released = Path::new(env!("CARGO_MANIFEST_DIR")).join("released");
     let recorded = Recorded::read(&released.join("66f3db8.txt"));
-    let (people, relay) = (recorded.accounts(), Receiver::start().expect("a port is free"));
+    let (accounts, relay) = (recorded.accounts(), Receiver::start().expect("a port is free"));
     let mut cluster = Cluster::unpack(&released.join("66f3db8.tar.zst"));
     super::renew_certificates(&cluster, &recorded.recovery_key);
     relay_to(&cluster, relay.port);
@@ -98,26 +99,26 @@ fn cluster_is_rebuilt_from_backup_and_recovery_key_without_resending() {
     assert_still_queued(&cluster, &recorded);
     reinstate_accounts(&cluster, &recorded);
     assert_success(&cluster.tool(&["shelf", "drain", "n3/shelf2", "--cancel"]));
-    raise(&cluster);
+    raise_level(&cluster);
 
     relay.defer(true);
     (1..=2).for_each(|number| send(&cluster, 1, number));
-    let both = [json!("1@demo.test"), json!("2@demo.test")];
-    wait_for("both are deferred", || queued(&cluster, "deferred") == both);
-    let facts = Python::cacheable_facts(&Endpoint::new(&cluster, 1, cluster.dir()), &people);
+    let message_ids = [json!("1@demo.test"), json!("2@demo.test")];
+    wait_for("both are deferred", || queued(&cluster, "deferred") == message_ids);
+    let facts = Python::cacheable_facts(&Endpoint::new(&cluster, 1, cluster.dir()), &accounts);
     let dkim_keys = |cluster: &Cluster| cluster.tool_json(&["dkim", "show"])["keys"].clone();
     wait_for("there are DKIM keys", || dkim_keys(&cluster)[0].is_object());
     let keys = dkim_keys(&cluster);
-    let place = back_up(&cluster);
-    let moment = jiff::Timestamp::now().to_string();
+    let destination = back_up(&cluster);
+    let restore_point = jiff::Timestamp::now().to_string();
     let lost_uid = append(&cluster);
     relay.defer(false);
     assert_success(&cluster.tool(&["queue", "retry", "1@demo.test"]));
-    assert_eq!(relay.arrivals_with(1), [(1, 1)]);
+    assert_eq!(relay.wait_for_arrival(1), [(1, 1)]);
 
     let former = cluster.destroy_all_nodes(2, 2);
     relay_to(&cluster, relay.port);
-    let restore = ["backup", "restore", &place, "--cluster", "--at", &moment];
+    let restore = ["backup", "restore", &destination, "--cluster", "--at", &restore_point];
     assert_success(&cluster.tool_with_stdin(&recorded.recovery_key, &restore));
     let refusal = cluster.run_failing_node(1, &cluster.file());
     assert!(refusal.contains("--init-shelves"), "{refusal}");
@@ -127,25 +128,25 @@ fn cluster_is_rebuilt_from_backup_and_recovery_key_without_resending() {
     assert!(new.cluster != old.cluster && new.groups[0].replicas[0].id > old.next_replica);
     assert_refused(&former);
     assert_tool_output(&cluster, &recorded, &["queue", "account", "trace", "events"]);
-    assert_mail_intact(&cluster, &people, &facts);
+    assert_mail_intact(&cluster, &accounts, &facts);
     assert!(append(&cluster) > lost_uid);
 
-    assert_eq!(queued(&cluster, "restored"), both);
+    assert_eq!(queued(&cluster, "restored"), message_ids);
     let held = json!([{"charged_to": "", "deliveries": 2, "is_restored": true}]);
     wait_for("the status tells of held mail", || cluster.status().0["held"] == held);
     drop(cluster.tool(&["queue", "retry", "--reason", "restored"]));
     send(&cluster, 2, 3);
-    assert_eq!(relay.arrivals_with(3), [(1, 1), (3, 1)]);
+    assert_eq!(relay.wait_for_arrival(3), [(1, 1), (3, 1)]);
     assert_success(&cluster.tool(&["queue", "remove", "1@demo.test"]));
     assert_success(&cluster.tool(&["queue", "release", "--reason", "restored"]));
-    assert_eq!(relay.arrivals_with(2), [(1, 1), (2, 1), (3, 1)]);
+    assert_eq!(relay.wait_for_arrival(2), [(1, 1), (2, 1), (3, 1)]);
 
     assert_eq!(dkim_keys(&cluster), keys);
     assert_success(&cluster.tool(&["check"]));
     // The same recovery key unlocks the new CA, and the new cluster can be backed up.
     super::renew_certificates(&cluster, &recorded.recovery_key);
     assert!(cluster.tool_json(&["backup", "status"])["place"].is_null());
-    let next = cluster.dir().with_file_name("next");
-    fs::create_dir(&next).expect("a directory can be made");
-    assert_success(&cluster.tool(&["backup", "run", "--to", text(&next)]));
+    let next_destination = cluster.dir().with_file_name("next");
+    fs::create_dir(&next_destination).expect("a directory can be made");
+    assert_success(&cluster.tool(&["backup", "run", "--to", path_str(&next_destination)]));
 }

@@ -40,7 +40,10 @@ impl Recorded {
 
     /// The rows of a command.
     pub(super) fn rows_of<'a>(&'a self, command: &'a str) -> impl Iterator<Item = &'a Value> {
-        let rows = self.rows.iter().filter(move |(words, _)| words.join(" ") == command);
+        let rows = self
+            .rows
+            .iter()
+            .filter(move |(arguments, _)| arguments.join(" ") == command);
         rows.map(|(_, row)| row)
     }
 

@@ -58,13 +58,13 @@ pub(super) fn run(global: &Global, client: &AdminClient, command: &AppPassword) 
 
 fn list(global: &Global, client: &AdminClient, address: &str) -> anyhow::Result<()> {
     let address = address.to_owned();
-    let all = global.block_on(client.call_any(&ListAppPasswords { address }))??;
+    let app_passwords = global.block_on(client.call_any(&ListAppPasswords { address }))??;
     if global.json {
-        return output::json(&all);
+        return output::json(&app_passwords);
     }
-    let rows = all.into_iter().map(|row| {
-        let used = row.used_ms.map_or_else(|| "never".to_owned(), output::time);
-        vec![row.name.into(), output::time(row.made_ms).into(), used.into()]
+    let rows = app_passwords.into_iter().map(|row| {
+        let last_used = row.used_ms.map_or_else(|| "never".to_owned(), output::time);
+        vec![row.name.into(), output::time(row.made_ms).into(), last_used.into()]
     });
     Ok(output::rows(&Rows {
         kind: None,

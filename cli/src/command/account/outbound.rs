@@ -53,7 +53,13 @@ pub(in crate::command) struct AllowanceArgs {
 pub(super) fn forward(global: &Global, client: &AdminClient, command: &Forward) -> anyhow::Result<()> {
     let Some(address) = &command.address else {
         let header = &["ACCOUNT", "FORWARDED TO"];
-        return list(global, client, header, forwarding, "no account forwards its mail");
+        return list(
+            global,
+            client,
+            header,
+            describe_forwarding,
+            "no account forwards its mail",
+        );
     };
     ensure!(
         command.stop || !command.targets.is_empty(),
@@ -84,18 +90,18 @@ pub(super) fn set_allowance(global: &Global, client: &AdminClient, command: &All
             global,
             client,
             header,
-            allowance,
+            describe_allowance,
             "no account has an allowance of its own",
         );
     };
-    let numbers = command.per_hour.zip(command.per_day);
-    let allowance = numbers.map(|(per_hour, per_day)| Allowance { per_hour, per_day });
+    let limits = command.per_hour.zip(command.per_day);
+    let allowance = limits.map(|(per_hour, per_day)| Allowance { per_hour, per_day });
     ensure!(
         command.default || allowance.is_some(),
         "give the recipients per hour and per day, or --default"
     );
     ensure!(
-        numbers.is_none_or(|(per_hour, per_day)| per_hour <= per_day),
+        limits.is_none_or(|(per_hour, per_day)| per_hour <= per_day),
         "the hourly limit must not exceed the daily limit"
     );
     let call = SetAllowance {
@@ -111,12 +117,12 @@ pub(super) fn set_allowance(global: &Global, client: &AdminClient, command: &All
 }
 
 /// Describes the forwarding targets of an account, if its mail is forwarded.
-pub(super) fn forwarding(row: &OutboundSettingsRow) -> Option<String> {
+pub(super) fn describe_forwarding(row: &OutboundSettingsRow) -> Option<String> {
     (!row.forwarded_to.is_empty()).then(|| format_targets(&row.forwarded_to, row.keeps_copy))
 }
 
 /// Describes the account's rate limit override, if it has one.
-pub(super) fn allowance(row: &OutboundSettingsRow) -> Option<String> {
+pub(super) fn describe_allowance(row: &OutboundSettingsRow) -> Option<String> {
     row.allowance.map(format_allowance)
 }
 
@@ -135,12 +141,12 @@ fn list(
     client: &AdminClient,
     header: &[&str],
     describe: fn(&OutboundSettingsRow) -> Option<String>,
-    none: &str,
+    empty_message: &str,
 ) -> anyhow::Result<()> {
-    let mut all = global.block_on(client.call_any(&ListOutboundSettings {}))??;
-    all.retain(|row| describe(row).is_some());
+    let mut settings = global.block_on(client.call_any(&ListOutboundSettings {}))??;
+    settings.retain(|row| describe(row).is_some());
     if global.json {
-        return output::json(&all);
+        return output::json(&settings);
     }
     let row = |row: &OutboundSettingsRow| -> Vec<Cell> {
         vec![row.address.clone().into(), describe(row).unwrap_or_default().into()]
@@ -148,7 +154,7 @@ fn list(
     Ok(output::rows(&Rows {
         kind: None,
         header,
-        rows: &all.iter().map(row).collect::<Vec<_>>(),
-        empty_text: none,
+        rows: &settings.iter().map(row).collect::<Vec<_>>(),
+        empty_text: empty_message,
     })?)
 }

@@ -25,14 +25,14 @@ impl PasswordSource {
             let line = line.context("read the password from standard input")?;
             if text::trimmed(&line) != line {
                 note("the password begins or ends with a blank or an invisible character, which is part of it");
-            } else if let Some(odd) = text::describe_lookalike(&line) {
-                note(&format!("the password has {odd}, which is part of it"));
+            } else if let Some(lookalike) = text::describe_lookalike(&line) {
+                note(&format!("the password has {lookalike}, which is part of it"));
             }
             line
         } else {
             // Read from the terminal itself: standard input may be a list of accounts that a shell loop reads.
-            let asked = rpassword::prompt_password("Password: ");
-            let password = asked.context(
+            let prompt_result = rpassword::prompt_password("Password: ");
+            let password = prompt_result.context(
                 "there is no terminal to ask for the password, and nothing was changed: \
                 give it as one line with --password-stdin",
             )?;
@@ -47,10 +47,10 @@ impl PasswordSource {
             );
         }
         match password_weakness(&password, address) {
-            Some(why) if config.refuse_weak_passwords => {
-                bail!("the password of {address} {why}, and nothing was changed: try some unrelated words")
+            Some(weakness) if config.refuse_weak_passwords => {
+                bail!("the password of {address} {weakness}, and nothing was changed: try some unrelated words")
             }
-            Some(why) => note(&format!("the password of {address} {why}")),
+            Some(weakness) => note(&format!("the password of {address} {weakness}")),
             None => {}
         }
         Ok(Password(password))

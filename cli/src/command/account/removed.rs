@@ -12,23 +12,23 @@ use crate::command::{Changed, Global, backup};
 use crate::output::{self, Cell, Rows, Tone};
 
 /// The hint for an account that is unknown or ambiguous.
-const ADVICE: &str = "holdfast account list --removed lists them";
+const LIST_REMOVED_HINT: &str = "holdfast account list --removed lists them";
 
-pub(in crate::command) async fn all(client: &AdminClient) -> anyhow::Result<Vec<RemovedRow>> {
-    let mut all: Vec<RemovedRow> = Vec::new();
+pub(in crate::command) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<RemovedRow>> {
+    let mut removed_accounts: Vec<RemovedRow> = Vec::new();
     loop {
-        let after = all.last().map(|last| last.account);
+        let after = removed_accounts.last().map(|last| last.account);
         let page = client.call_any(&ListRemoved { after }).await?;
         let is_last = page.rows.is_empty() || !page.more;
-        all.extend(page.rows);
+        removed_accounts.extend(page.rows);
         if is_last {
-            return Ok(all);
+            return Ok(removed_accounts);
         }
     }
 }
 
 pub(super) fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let all = global.block_on(all(client))??;
+    let all = global.block_on(fetch_all(client))??;
     if global.json {
         return output::json(&all);
     }
@@ -66,20 +66,20 @@ pub(super) fn restore(
     password: &PasswordSource,
 ) -> anyhow::Result<()> {
     // Look up the account before prompting for the password.
-    let removed = find_removed(global.block_on(all(client))??, account)?;
+    let removed = find_removed(global.block_on(fetch_all(client))??, account)?;
     let call = RestoreAccount {
         account: removed.account,
         password: password.read(client.config(), account)?,
     };
     let made: AccountCreated = global.block_on(client.call_any(&call))??;
-    let what = name(&removed);
+    let what = display_name(&removed);
     let text = format!("{what} is restored, with its mail and the new password");
     let changed = Changed { what, done: "restored" };
     global.report_done(&text, &CreatedAccount { changed, made })
 }
 
 pub(super) fn erase(global: &Global, client: &AdminClient, account: &str, is_confirmed: bool) -> anyhow::Result<()> {
-    let removed = find_removed(global.block_on(all(client))??, account)?;
+    let removed = find_removed(global.block_on(fetch_all(client))??, account)?;
     if !is_confirmed && stdin().is_terminal() && stderr().is_terminal() {
         confirm(&removed)?;
     }
@@ -88,7 +88,7 @@ pub(super) fn erase(global: &Global, client: &AdminClient, account: &str, is_con
     };
     global.block_on(client.call_any(&call))??;
     backup::warn_backup_retains_mail(global, client);
-    let what = name(&removed);
+    let what = display_name(&removed);
     let text = format!(
         "the mail of {what} is being erased, with the deleted mail that was kept for undelete; \
         holdfast account list --removed shows it until that is finished"
@@ -97,32 +97,34 @@ pub(super) fn erase(global: &Global, client: &AdminClient, account: &str, is_con
 }
 
 fn confirm(removed: &RemovedRow) -> anyhow::Result<()> {
-    let (name, time) = (name(removed), output::time(removed.removed_ms));
+    let (name, time) = (display_name(removed), output::time(removed.removed_ms));
     anstream::eprint!("Erase all mail of {name}, removed {time} UTC? This cannot be undone. [y/N] ");
     let answer = text::read_line(stdin().lock())?.to_lowercase();
     ensure!(matches!(answer.trim(), "y" | "yes"), "nothing was erased");
     Ok(())
 }
 
-fn name(removed: &RemovedRow) -> &str {
+fn display_name(removed: &RemovedRow) -> &str {
     removed.addresses.first().map_or("the account", String::as_str)
 }
 
 /// The removed account that has this number, or had this address.
-fn find_removed(all: Vec<RemovedRow>, account: &str) -> anyhow::Result<RemovedRow> {
+fn find_removed(removed_accounts: Vec<RemovedRow>, account: &str) -> anyhow::Result<RemovedRow> {
     let is_match = |removed: &RemovedRow| {
         let mut addresses = removed.addresses.iter();
         removed.account.to_string() == account || addresses.any(|address| address.eq_ignore_ascii_case(account))
     };
-    let retained = all.into_iter().filter(|removed| removed.kept_until_ms.is_some());
-    let mut found: Vec<RemovedRow> = retained.filter(is_match).collect();
-    match (found.pop(), found.len()) {
-        (Some(one), 0) => Ok(one),
-        (Some(_), others) => bail!(
-            "{} removed accounts had the address {account}; name one by its number: {ADVICE}",
-            others + 1
+    let retained = removed_accounts
+        .into_iter()
+        .filter(|removed| removed.kept_until_ms.is_some());
+    let mut matches: Vec<RemovedRow> = retained.filter(is_match).collect();
+    match (matches.pop(), matches.len()) {
+        (Some(only_match), 0) => Ok(only_match),
+        (Some(_), other_count) => bail!(
+            "{} removed accounts had the address {account}; name one by its number: {LIST_REMOVED_HINT}",
+            other_count + 1
         ),
-        (None, _) => bail!("there is no removed account {account} whose mail is kept; {ADVICE}"),
+        (None, _) => bail!("there is no removed account {account} whose mail is kept; {LIST_REMOVED_HINT}"),
     }
 }
 

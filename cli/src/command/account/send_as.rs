@@ -45,7 +45,7 @@ pub(super) fn run(global: &Global, client: &AdminClient, command: &SendAs) -> an
         SendAs::Add(right) => (right, true),
         SendAs::Remove(right) => (right, false),
         SendAs::List => return list(global, client),
-        SendAs::Missing => return missing(global, client),
+        SendAs::Missing => return list_missing_rights(global, client),
     };
     let call = SetSendAs {
         account: account.clone(),
@@ -78,12 +78,12 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
     })?)
 }
 
-fn missing(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let notes = global.block_on(client.call_any(&ListForeignFrom {}))??;
+fn list_missing_rights(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
+    let violations = global.block_on(client.call_any(&ListForeignFrom {}))??;
     if global.json {
-        return output::json(&notes);
+        return output::json(&violations);
     }
-    let rows = notes.into_iter().map(|row| {
+    let rows = violations.into_iter().map(|row| {
         vec![
             row.address.into(),
             row.from.into(),

@@ -14,7 +14,7 @@ use super::outbound;
 use crate::admin_client::{AdminClient, CallError};
 use crate::command::{Global, note, partial_results};
 use crate::exit::NEEDS_ATTENTION;
-use crate::limits::{USAGE_CALLS_AT_ONCE, USAGES_PER_CALL};
+use crate::limits::{USAGE_CALL_CONCURRENCY, USAGES_PER_CALL};
 use crate::output::{self, Cell, Rows, Tone};
 
 /// An account and its usage.
@@ -38,20 +38,25 @@ pub(super) fn show(global: &Global, client: &AdminClient, address: &str) -> anyh
     if global.json {
         return output::json(&AccountUsage { row, usage }).map(|()| status);
     }
-    let [used, quota, full, messages] = cells(usage);
+    let [used, quota, percent_full, messages] = cells(usage);
     let source = if row.quota_bytes.is_some() { "account" } else { "policy" };
     // An older node does not support the call.
-    let outward = global
+    let outbound_settings = global
         .block_on(client.call_any(&ListOutboundSettings {}))?
         .unwrap_or_default();
-    let own = outward.iter().find(|own| row.addresses.contains(&own.address));
+    let account_settings = outbound_settings
+        .iter()
+        .find(|account_settings| row.addresses.contains(&account_settings.address));
     let deleted = usage.and_then(|usage| usage.deleted_bytes.zip(usage.deleted_messages));
     let optional = [
         deleted.map(|(bytes, _)| ("deleted and kept", output::bytes(bytes).into())),
         deleted.map(|(_, messages)| ("deleted messages", messages.to_string().into())),
-        own.and_then(outbound::forwarding)
+        account_settings
+            .and_then(outbound::describe_forwarding)
             .map(|text| ("forwarded to", text.into())),
-        own.and_then(outbound::allowance).map(|text| ("allowance", text.into())),
+        account_settings
+            .and_then(outbound::describe_allowance)
+            .map(|text| ("allowance", text.into())),
     ];
     let fields = [
         ("addresses", row.addresses.join(" ").into()),
@@ -59,7 +64,7 @@ pub(super) fn show(global: &Global, client: &AdminClient, address: &str) -> anyh
         ("used", used),
         ("quota", quota),
         ("quota from", source.into()),
-        ("full", full),
+        ("full", percent_full),
         ("messages", messages),
         ("account", row.account.to_string().into()),
         ("group", row.group.to_string().into()),
@@ -76,7 +81,7 @@ pub(super) fn show(global: &Global, client: &AdminClient, address: &str) -> anyh
 }
 
 pub(super) fn list(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
-    let (accounts, failed) = global.block_on(largest_first(client))??;
+    let (accounts, failure_status) = global.block_on(fetch_usage_largest_first(client))??;
     if global.json {
         output::json(&accounts)?;
     } else {
@@ -89,25 +94,26 @@ pub(super) fn list(global: &Global, client: &AdminClient) -> anyhow::Result<Exit
             empty_text: "there is no account yet: holdfast account add ADDRESS creates one",
         })?;
     }
-    Ok(failed.unwrap_or(ExitCode::SUCCESS))
+    Ok(failure_status.unwrap_or(ExitCode::SUCCESS))
 }
 
-async fn largest_first(client: &AdminClient) -> anyhow::Result<(Vec<AccountUsage>, Option<ExitCode>)> {
-    let rows = super::all(client).await?;
+async fn fetch_usage_largest_first(client: &AdminClient) -> anyhow::Result<(Vec<AccountUsage>, Option<ExitCode>)> {
+    let rows = super::fetch_all(client).await?;
     let mut groups: BTreeMap<u32, Vec<u64>> = BTreeMap::new();
     for row in &rows {
         groups.entry(row.group).or_default().push(row.account);
     }
     let calls = futures::stream::iter(groups).map(|(group, accounts)| fetch_group_usage(client, group, accounts));
-    let (replies, failed) = partial_results::replies(calls.buffer_unordered(USAGE_CALLS_AT_ONCE).collect().await)?;
+    let (replies, failure_status) =
+        partial_results::replies(calls.buffer_unordered(USAGE_CALL_CONCURRENCY).collect().await)?;
     let usages: BTreeMap<_, _> = replies.into_iter().flatten().collect();
-    let measured = |row: AccountRow| AccountUsage {
+    let with_usage = |row: AccountRow| AccountUsage {
         usage: usages.get(&row.account).copied(),
         row,
     };
-    let mut accounts: Vec<_> = rows.into_iter().map(measured).collect();
+    let mut accounts: Vec<_> = rows.into_iter().map(with_usage).collect();
     accounts.sort_by_key(|account| Reverse(account.usage.map(|usage| usage.used_bytes)));
-    Ok((accounts, failed))
+    Ok((accounts, failure_status))
 }
 
 async fn fetch_group_usage(
@@ -115,20 +121,20 @@ async fn fetch_group_usage(
     group: u32,
     accounts: Vec<u64>,
 ) -> Result<Vec<(u64, UsageRow)>, CallError> {
-    let mut all = Vec::new();
+    let mut usages = Vec::new();
     for accounts in accounts.chunks(USAGES_PER_CALL).map(<[u64]>::to_vec) {
-        all.extend(client.call_any(&GetUsage { group, accounts }).await?);
+        usages.extend(client.call_any(&GetUsage { group, accounts }).await?);
     }
-    Ok(all)
+    Ok(usages)
 }
 
 fn row(AccountUsage { row, usage }: AccountUsage) -> Vec<Cell> {
     let address = row.addresses.into_iter().next().unwrap_or_default().into();
-    let [used, quota, full, messages] = cells(usage);
+    let [used, quota, percent_full, messages] = cells(usage);
     let (state, group) = (row.state.into(), row.group.to_string().into());
     let deleted = usage.and_then(|usage| usage.deleted_bytes);
     let deleted = deleted.map_or("-".to_owned(), output::bytes).into();
-    vec![address, used, quota, full, messages, state, group, deleted]
+    vec![address, used, quota, percent_full, messages, state, group, deleted]
 }
 
 /// Returns the cells for bytes used, quota, percentage of the quota, and message count.
@@ -137,7 +143,7 @@ fn cells(usage: Option<UsageRow>) -> [Cell; 4] {
         return ["unknown"; 4].map(|text| Tone::Warning.cell(text));
     };
     let percent = |limit| usage.used_bytes.saturating_mul(100).checked_div(limit);
-    let full = match usage.limit_bytes.and_then(percent) {
+    let percent_full = match usage.limit_bytes.and_then(percent) {
         None => "-".into(),
         Some(percent @ 100..) => Tone::Bad.cell(format!("{percent}%")),
         Some(percent) => format!("{percent}%").into(),
@@ -145,7 +151,7 @@ fn cells(usage: Option<UsageRow>) -> [Cell; 4] {
     [
         output::bytes(usage.used_bytes).into(),
         usage.limit_bytes.map_or("none".to_owned(), output::bytes).into(),
-        full,
+        percent_full,
         usage.messages.to_string().into(),
     ]
 }

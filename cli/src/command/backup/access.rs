@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use anyhow::{Context, bail, ensure};
-use backup_archive::place::{Address, Credential, SshAddress, connect};
+use backup_archive::destination::{Address, Credential, SshAddress, connect};
 use backup_archive::{Archive, ArchiveError, BackupKey, InvalidBackupKey, Label};
 use clap::Args;
 use cluster_config::{ClusterConfig, text};
@@ -16,64 +16,64 @@ use crate::bootstrap;
 use crate::bootstrap::RecoveryKey;
 use crate::command::{Global, note};
 
-const HEADING: &str = "Archive location options";
+const HELP_HEADING: &str = "Archive location options";
 const KEY_FILE: &str = "backup.key";
 const SYSTEM_KNOWN_HOSTS: &str = "/etc/ssh/ssh_known_hosts";
 /// The base64 prefix of an OpenSSH private key, and the characters that follow if its cipher is `none`.
-const OPENSSH_KEY: (&str, &str) = ("b3BlbnNzaC1rZXktdjEAAAAA", "BG5vbmU");
+const OPENSSH_KEY_MARKERS: (&str, &str) = ("b3BlbnNzaC1rZXktdjEAAAAA", "BG5vbmU");
 
 /// Options for connecting to an archive location.
 #[derive(Args)]
 pub(in crate::command) struct LocationOptions {
     /// Log in with this private key, ignoring your SSH configuration and agent; nodes require one
-    #[arg(long, value_name = "FILE", help_heading = HEADING)]
+    #[arg(long, value_name = "FILE", help_heading = HELP_HEADING)]
     ssh_key: Option<PathBuf>,
     /// Read the SSH host key from this file [default: your known_hosts]
-    #[arg(long, value_name = "FILE", help_heading = HEADING)]
+    #[arg(long, value_name = "FILE", help_heading = HELP_HEADING)]
     known_hosts: Option<PathBuf>,
     /// The id of the S3 access key [default: $AWS_ACCESS_KEY_ID]
-    #[arg(long, value_name = "ID", requires = "s3_secret_file", help_heading = HEADING)]
+    #[arg(long, value_name = "ID", requires = "s3_secret_file", help_heading = HELP_HEADING)]
     s3_key_id: Option<String>,
     /// A file with the secret of the S3 access key [default: the secret is $AWS_SECRET_ACCESS_KEY]
-    #[arg(long, value_name = "FILE", requires = "s3_key_id", help_heading = HEADING)]
+    #[arg(long, value_name = "FILE", requires = "s3_key_id", help_heading = HELP_HEADING)]
     s3_secret_file: Option<PathBuf>,
     /// The S3 server, such as https://s3.example.org [default: $AWS_ENDPOINT_URL, else Amazon's]
-    #[arg(long, value_name = "URL", help_heading = HEADING)]
+    #[arg(long, value_name = "URL", help_heading = HELP_HEADING)]
     s3_endpoint: Option<String>,
     /// The region of the bucket [default: $AWS_REGION, else us-east-1]
-    #[arg(long, value_name = "NAME", help_heading = HEADING)]
+    #[arg(long, value_name = "NAME", help_heading = HELP_HEADING)]
     s3_region: Option<String>,
     /// Trust only the CA in this file for the S3 server [default: $AWS_CA_BUNDLE, else the CAs of the machine]
-    #[arg(long, value_name = "FILE", help_heading = HEADING)]
+    #[arg(long, value_name = "FILE", help_heading = HELP_HEADING)]
     s3_ca: Option<PathBuf>,
 }
 
 impl LocationOptions {
     /// Builds a self-contained credential that nodes can use on any machine.
     pub(super) fn credential(&self, address: &Address) -> anyhow::Result<Credential> {
-        let (for_ssh, for_s3) = self.given_kinds();
+        let (has_ssh_options, has_s3_options) = self.specified_option_kinds();
         match address {
-            Address::Dir(_) if !for_ssh && !for_s3 => Ok(Credential::default()),
-            Address::Ssh(ssh) if !for_s3 => self.ssh(ssh),
-            Address::S3(_) if !for_ssh => self.s3(),
+            Address::Dir(_) if !has_ssh_options && !has_s3_options => Ok(Credential::default()),
+            Address::Ssh(ssh) if !has_s3_options => self.ssh_credential(ssh),
+            Address::S3(_) if !has_ssh_options => self.s3_credential(),
             _ => bail!("these options do not apply to a location such as {address}"),
         }
     }
 
     /// Returns whether any SSH option was given, and whether any S3 option was given.
-    fn given_kinds(&self) -> (bool, bool) {
-        let for_s3 = self.s3_key_id.is_some() || self.s3_endpoint.is_some();
-        let for_s3 = for_s3 || self.s3_region.is_some() || self.s3_ca.is_some();
-        (self.ssh_key.is_some() || self.known_hosts.is_some(), for_s3)
+    fn specified_option_kinds(&self) -> (bool, bool) {
+        let has_s3_options = self.s3_key_id.is_some() || self.s3_endpoint.is_some();
+        let has_s3_options = has_s3_options || self.s3_region.is_some() || self.s3_ca.is_some();
+        (self.ssh_key.is_some() || self.known_hosts.is_some(), has_s3_options)
     }
 
     /// Whether any of the options was given.
-    pub(super) fn is_given(&self) -> bool {
-        self.given_kinds() != (false, false)
+    pub(super) fn is_specified(&self) -> bool {
+        self.specified_option_kinds() != (false, false)
     }
 
     /// Builds a credential for this user on this machine. Without `--ssh-key`, the user's SSH configuration and agent apply.
-    pub(super) fn own_credential(&self, address: &Address) -> anyhow::Result<Credential> {
+    pub(super) fn local_credential(&self, address: &Address) -> anyhow::Result<Credential> {
         Ok(match address {
             Address::Ssh(_) if self.ssh_key.is_none() => Credential {
                 ssh_known_hosts: self.known_hosts.as_deref().map(read).transpose()?,
@@ -85,14 +85,14 @@ impl LocationOptions {
 
     /// Opens the archive for this process.
     pub(super) async fn open(&self, address: &Address) -> anyhow::Result<Archive> {
-        match Archive::open(connect(address, &self.own_credential(address)?)?).await {
+        match Archive::open(connect(address, &self.local_credential(address)?)?).await {
             // The error already names the location.
             Err(ArchiveError::Place(error)) => Err(error.into()),
             opened => opened.with_context(|| format!("open {address}")),
         }
     }
 
-    fn ssh(&self, address: &SshAddress) -> anyhow::Result<Credential> {
+    fn ssh_credential(&self, address: &SshAddress) -> anyhow::Result<Credential> {
         let Some(file) = &self.ssh_key else {
             bail!(
                 "the nodes need a key for {address}: name its file with --ssh-key; ssh-keygen -t ed25519 -N '' -f FILE makes one"
@@ -112,17 +112,18 @@ impl LocationOptions {
 
     /// The lines of `known_hosts` for this host.
     fn host_keys(&self, address: &SshAddress) -> anyhow::Result<String> {
-        let known = match &self.known_hosts {
+        let known_hosts_text = match &self.known_hosts {
             Some(file) => read(file)?,
             None => {
-                let own = std::env::home_dir().map(|home| home.join(".ssh/known_hosts"));
-                let files = own.into_iter().chain([SYSTEM_KNOWN_HOSTS.into()]);
+                let user_file = std::env::home_dir().map(|home| home.join(".ssh/known_hosts"));
+                let files = user_file.into_iter().chain([SYSTEM_KNOWN_HOSTS.into()]);
                 let texts = files.filter(|file| file.exists()).map(|file| read(&file));
                 texts.collect::<anyhow::Result<Vec<_>>>()?.join("\n")
             }
         };
         for name in address.known_hosts_names() {
-            let lines = lines_for(&name, &known).context("run ssh-keygen (package openssh-client)")?;
+            let lines =
+                known_hosts_lines(&name, &known_hosts_text).context("run ssh-keygen (package openssh-client)")?;
             if !lines.is_empty() {
                 return Ok(lines);
             }
@@ -133,8 +134,8 @@ impl LocationOptions {
         )
     }
 
-    fn s3(&self) -> anyhow::Result<Credential> {
-        let variable = |names: &[&str]| {
+    fn s3_credential(&self) -> anyhow::Result<Credential> {
+        let first_env_var = |names: &[&str]| {
             let values = names.iter().filter_map(|name| std::env::var(name).ok());
             values
                 .map(|value| text::trimmed(&value).to_owned())
@@ -147,22 +148,25 @@ impl LocationOptions {
                 None,
             ),
             None => (
-                variable(&["AWS_ACCESS_KEY_ID"]),
-                variable(&["AWS_SECRET_ACCESS_KEY"]),
-                variable(&["AWS_SESSION_TOKEN"]),
+                first_env_var(&["AWS_ACCESS_KEY_ID"]),
+                first_env_var(&["AWS_SECRET_ACCESS_KEY"]),
+                first_env_var(&["AWS_SESSION_TOKEN"]),
             ),
         };
         ensure!(
             s3_key_id.is_some() && s3_secret.is_some(),
             "S3 needs an access key: give --s3-key-id and --s3-secret-file, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
         );
-        let authority = self.s3_ca.clone().or(variable(&["AWS_CA_BUNDLE"]).map(PathBuf::from));
+        let authority = self
+            .s3_ca
+            .clone()
+            .or(first_env_var(&["AWS_CA_BUNDLE"]).map(PathBuf::from));
         Ok(Credential {
             s3_key_id,
             s3_secret,
             s3_session_token,
-            s3_endpoint: (self.s3_endpoint.clone()).or(variable(&["AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"])),
-            s3_region: (self.s3_region.clone()).or(variable(&["AWS_REGION", "AWS_DEFAULT_REGION"])),
+            s3_endpoint: (self.s3_endpoint.clone()).or(first_env_var(&["AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"])),
+            s3_region: (self.s3_region.clone()).or(first_env_var(&["AWS_REGION", "AWS_DEFAULT_REGION"])),
             s3_authority: authority.as_deref().map(read).transpose()?,
             ..Credential::default()
         })
@@ -174,16 +178,16 @@ fn read(file: &Path) -> anyhow::Result<String> {
 }
 
 /// Normalizes a private key for `ssh`: no indentation, and a final newline.
-fn private_key(saved: &str) -> anyhow::Result<String> {
-    let lines = saved.lines().map(text::trimmed).filter(|line| !line.is_empty());
+fn private_key(file_text: &str) -> anyhow::Result<String> {
+    let lines = file_text.lines().map(text::trimmed).filter(|line| !line.is_empty());
     let key: String = lines.flat_map(|line| [line, "\n"]).collect();
     ensure!(
         key.starts_with("-----BEGIN") && key.contains("PRIVATE KEY-----"),
         "the file is not an OpenSSH private key; the private key is the file without .pub"
     );
-    let (begins, no_cipher) = OPENSSH_KEY;
+    let (key_prefix, no_cipher) = OPENSSH_KEY_MARKERS;
     let has_passphrase = key
-        .split_once(begins)
+        .split_once(key_prefix)
         .is_some_and(|(_, rest)| !rest.starts_with(no_cipher));
     ensure!(
         !has_passphrase && !key.contains("ENCRYPTED"),
@@ -193,18 +197,18 @@ fn private_key(saved: &str) -> anyhow::Result<String> {
 }
 
 /// Returns the lines of `known_hosts` for a host. `ssh-keygen` also finds names that are hashed or patterns.
-fn lines_for(name: &str, known: &str) -> std::io::Result<String> {
+fn known_hosts_lines(name: &str, known_hosts: &str) -> std::io::Result<String> {
     let mut command = Command::new("ssh-keygen");
     command.args(["-q", "-F", name, "-f", "/dev/stdin"]);
     let command = command.stdin(Stdio::piped()).stdout(Stdio::piped());
     let mut child = command.stderr(Stdio::null()).spawn()?;
     let input = child.stdin.take();
     let output = std::thread::scope(|scope| {
-        scope.spawn(move || input.map(|mut input| writeln!(input, "{known}")));
+        scope.spawn(move || input.map(|mut input| writeln!(input, "{known_hosts}")));
         child.wait_with_output()
     })?;
-    let found = String::from_utf8_lossy(&output.stdout);
-    let lines = found.lines().filter(|line| !line.starts_with('#'));
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    let lines = stdout.lines().filter(|line| !line.starts_with('#'));
     Ok(lines.flat_map(|line| [line, "\n"]).collect())
 }
 
@@ -218,23 +222,23 @@ pub(in crate::command) struct KeyOption {
 }
 
 /// One of the two keys that open an archive.
-pub(super) enum GivenKey {
+pub(super) enum ArchiveKey {
     Backup(BackupKey),
     Recovery(RecoveryKey),
 }
 
 impl KeyOption {
     /// Whether `--key` is on the command line, with or without a file.
-    pub(super) fn is_given(&self) -> bool {
+    pub(super) fn is_specified(&self) -> bool {
         self.key.is_some()
     }
 
     /// Reads the key from the named file, or else from standard input. Skips `backup.key`, because only the recovery key decrypts
     /// everything.
-    pub(super) fn read_explicit(&self) -> anyhow::Result<GivenKey> {
+    pub(super) fn read_explicit(&self) -> anyhow::Result<ArchiveKey> {
         match &self.key {
-            Some(Some(file)) => GivenKey::parse(&read(file)?).with_context(|| format!("use {}", file.display())),
-            _ => GivenKey::prompt(),
+            Some(Some(file)) => ArchiveKey::parse(&read(file)?).with_context(|| format!("use {}", file.display())),
+            _ => ArchiveKey::prompt(),
         }
     }
 
@@ -253,11 +257,11 @@ impl KeyOption {
             Some(Err(error)) => note(&format!("{error:#}")),
             None => {}
         }
-        GivenKey::prompt()?.open(label)
+        ArchiveKey::prompt()?.open(label)
     }
 }
 
-impl GivenKey {
+impl ArchiveKey {
     /// Reads one line from standard input. On a terminal, prompts without echo.
     pub(super) fn prompt() -> anyhow::Result<Self> {
         let line = match stdin().is_terminal() {
@@ -273,15 +277,15 @@ impl GivenKey {
     }
 
     /// Reads either key from the text of a file.
-    pub(super) fn parse(saved: &str) -> anyhow::Result<Self> {
-        let visible = saved.chars().filter(|letter| !text::is_invisible(*letter));
-        let plain: String = visible
-            .map(|letter| if text::is_dash(letter) { '-' } else { letter })
+    pub(super) fn parse(file_text: &str) -> anyhow::Result<Self> {
+        let visible = file_text.chars().filter(|character| !text::is_invisible(*character));
+        let normalized: String = visible
+            .map(|character| if text::is_dash(character) { '-' } else { character })
             .collect();
-        match plain.parse() {
+        match normalized.parse() {
             Ok(key) => Ok(Self::Backup(key)),
             Err(other @ InvalidBackupKey::MissingPrefix) => {
-                let key = plain.parse::<RecoveryKey>();
+                let key = normalized.parse::<RecoveryKey>();
                 Ok(Self::Recovery(key.with_context(|| {
                     format!("{other}, and this is not a recovery key either")
                 })?))
@@ -300,14 +304,20 @@ impl GivenKey {
                 key.context("the recovery key does not open the backup key in the label of the archive")?
             }
         };
-        let (needs, has) = (label.key, key.sealing_key()?.id());
-        ensure!(needs == has, ArchiveError::OtherKey { needs, has });
+        let (required_id, actual_id) = (label.key, key.sealing_key()?.id());
+        ensure!(
+            required_id == actual_id,
+            ArchiveError::OtherKey {
+                needs: required_id,
+                has: actual_id
+            }
+        );
         Ok(key)
     }
 }
 
 fn read_key_file(file: &Path, label: &Label) -> anyhow::Result<BackupKey> {
-    let key = GivenKey::parse(&read(file)?).and_then(|key| key.open(label));
+    let key = ArchiveKey::parse(&read(file)?).and_then(|key| key.open(label));
     key.with_context(|| format!("use {}", file.display()))
 }
 
@@ -323,7 +333,7 @@ pub(super) fn save_key(file: &Path, key: &BackupKey) -> anyhow::Result<()> {
         return Ok(bootstrap::save_secret(file, &format!("{key}\n"))?);
     }
     ensure!(
-        matches!(GivenKey::parse(&read(file)?), Ok(GivenKey::Backup(there)) if there == *key),
+        matches!(ArchiveKey::parse(&read(file)?), Ok(ArchiveKey::Backup(existing)) if existing == *key),
         "{} exists, does not contain this key, and is not overwritten",
         file.display()
     );

@@ -3,8 +3,8 @@
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use backup_archive::place::Address;
-use backup_archive::{CheckReport, Fault, Flaw};
+use backup_archive::destination::Address;
+use backup_archive::{CheckReport, Fault, FaultKind};
 use clap::Args;
 use cluster_config::admin::BackupCheckOutput;
 use serde::Serialize;
@@ -71,31 +71,31 @@ struct FaultRow {
 pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
     // Both steps share one runtime, which owns the connection to the archive.
     let runtime = runtime()?;
-    let reading = || {
+    let start_progress = || {
         let progress = global.progress();
         progress.set_message("reading the archive");
         progress
     };
-    let archive = runtime.block_on(show_progress(&reading(), check.options.open(&check.place)))?;
-    let key = check.key.is_given().then(|| check.key.key(global, archive.label()));
+    let archive = runtime.block_on(show_progress(&start_progress(), check.options.open(&check.place)))?;
+    let key = check.key.is_specified().then(|| check.key.key(global, archive.label()));
     let key = key.transpose()?;
 
-    let written = runtime.block_on(ArchivedPositions::fetch(global, &check.place));
-    let (progress, read) = (reading(), AtomicU64::new(0));
-    let count = |bytes: u64| {
-        let read = read.fetch_add(bytes, Ordering::Relaxed) + bytes;
-        progress.set_message(format!("checking: {} read", output::bytes(read)));
+    let archived_positions = runtime.block_on(ArchivedPositions::fetch(global, &check.place));
+    let (progress, bytes_read) = (start_progress(), AtomicU64::new(0));
+    let on_bytes_read = |bytes: u64| {
+        let bytes_read = bytes_read.fetch_add(bytes, Ordering::Relaxed) + bytes;
+        progress.set_message(format!("checking: {} read", output::bytes(bytes_read)));
     };
-    let mut checked = runtime.block_on(show_progress(
+    let mut check_report = runtime.block_on(show_progress(
         &progress,
-        backup_archive::check(&archive, key.as_ref(), &count),
+        backup_archive::check(&archive, key.as_ref(), &on_bytes_read),
     ))?;
-    written.compare(&mut checked);
-    let mut report = Report::of(&checked, key.is_some());
+    archived_positions.compare(&mut check_report);
+    let mut report = Report::new(&check_report, key.is_some());
     if let Some(key) = &key {
         progress.set_message("replaying the latest state");
         progress.reveal();
-        let credential = check.options.own_credential(&check.place)?;
+        let credential = check.options.local_credential(&check.place)?;
         match replay::check(&check.place, &credential, key) {
             Ok(replayed) => report.replayed = Some(replayed),
             Err(error) if report.faults.is_empty() => return Err(error),
@@ -115,19 +115,19 @@ pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
 }
 
 impl Report {
-    fn of(checked: &CheckReport, is_decrypted: bool) -> Self {
-        let gaps = checked.gaps.iter().map(|(group, gap)| GapRow::new(*group, *gap));
-        let ends = checked.latest.iter().map(|(group, latest)| EndRow {
+    fn new(check_report: &CheckReport, is_decrypted: bool) -> Self {
+        let gaps = check_report.gaps.iter().map(|(group, gap)| GapRow::new(*group, *gap));
+        let ends = check_report.latest.iter().map(|(group, latest)| EndRow {
             group: group.0,
             latest_ms: latest.time_ms,
         });
         Self {
-            files: checked.files,
-            bytes: checked.bytes,
+            files: check_report.files,
+            bytes: check_report.bytes,
             is_decrypted,
-            latest_ms: checked.latest.values().map(|latest| latest.time_ms).max(),
-            lost_bodies: checked.lost_blobs,
-            faults: checked.faults.iter().map(FaultRow::of).collect(),
+            latest_ms: check_report.latest.values().map(|latest| latest.time_ms).max(),
+            lost_bodies: check_report.lost_blobs,
+            faults: check_report.faults.iter().map(FaultRow::from_fault).collect(),
             gaps: gaps.collect(),
             groups: ends.collect(),
             replayed: None,
@@ -140,21 +140,21 @@ impl Report {
 }
 
 impl FaultRow {
-    fn of(fault: &Fault) -> Self {
-        let flaw = match fault.flaw {
-            Flaw::Missing => "missing",
-            Flaw::CutOff(_) => "cut-off",
-            Flaw::Damaged => "damaged",
-            Flaw::Forged => "forged",
-            Flaw::LacksPieces { .. } => "lacks-pieces",
-            Flaw::LacksEntries { .. } => "lacks-entries",
-            Flaw::EndsEarly(_) => "ends-early",
-            Flaw::LacksBodies(_) => "lacks-bodies",
+    fn from_fault(fault: &Fault) -> Self {
+        let flaw = match fault.kind {
+            FaultKind::Missing => "missing",
+            FaultKind::CutOff(_) => "cut-off",
+            FaultKind::Damaged => "damaged",
+            FaultKind::Forged => "forged",
+            FaultKind::LacksPieces { .. } => "lacks-pieces",
+            FaultKind::LacksEntries { .. } => "lacks-entries",
+            FaultKind::EndsEarly(_) => "ends-early",
+            FaultKind::LacksBodies(_) => "lacks-bodies",
         };
         Self {
             file: fault.file.clone(),
             flaw,
-            text: fault.flaw.to_string(),
+            text: fault.kind.to_string(),
             advice: advice(fault),
         }
     }
@@ -168,26 +168,26 @@ fn advice(fault: &Fault) -> &'static str {
     } else {
         parts.get(2)
     };
-    match (folder.copied(), &fault.flaw) {
+    match (folder.copied(), &fault.kind) {
         (None, _) => "the other copy is enough: delete this one, and holdfast backup run --to PLACE writes it again",
-        (_, Flaw::Forged) => "find out who else writes to this location, then delete the file",
-        (Some("receipts"), Flaw::Missing) => "holdfast backup run writes it again",
+        (_, FaultKind::Forged) => "find out who else writes to this location, then delete the file",
+        (Some("receipts"), FaultKind::Missing) => "holdfast backup run writes it again",
         (Some("receipts"), _) => "delete the file, and holdfast backup run writes it again",
-        (_, Flaw::EndsEarly(_)) => "holdfast backup status says why; the log catches up once that is repaired",
-        (_, Flaw::LacksBodies(_)) => {
+        (_, FaultKind::EndsEarly(_)) => "holdfast backup status says why; the log catches up once that is repaired",
+        (_, FaultKind::LacksBodies(_)) => {
             "holdfast check --mail names the messages: restore or delete them, then holdfast backup run"
         }
-        (Some("bases"), Flaw::Missing) if parts.len() > 3 => {
+        (Some("bases"), FaultKind::Missing) if parts.len() > 3 => {
             "holdfast backup run writes a new base; this fault stays until prune, or until you delete its receipt"
         }
-        (Some("bases"), Flaw::Damaged | Flaw::CutOff(_)) => {
+        (Some("bases"), FaultKind::Damaged | FaultKind::CutOff(_)) => {
             "delete the file and its receipt, and holdfast backup run writes a new base"
         }
         (Some("log"), _) => {
             "the log cannot be written again: holdfast backup run ends the gap, and prune removes it in time"
         }
-        (_, Flaw::Missing) => "holdfast backup run writes it again",
-        (_, Flaw::LacksPieces { .. }) => {
+        (_, FaultKind::Missing) => "holdfast backup run writes it again",
+        (_, FaultKind::LacksPieces { .. }) => {
             "holdfast backup run writes the pieces that the cluster still has; if this fault stays, delete the file"
         }
         _ => {
@@ -206,8 +206,8 @@ fn show(global: &Global, report: &Report) -> std::io::Result<()> {
     };
     let mut rows: Vec<_> = report.faults.iter().map(row).collect();
     let advice = "holdfast check shows whether the cluster has this too; if not, holdfast backup run";
-    let found = |text: &String| vec!["the latest state".into(), Tone::Bad.cell(text), advice.into()];
-    rows.extend(report.findings().iter().map(found));
+    let finding_row = |text: &String| vec!["the latest state".into(), Tone::Bad.cell(text), advice.into()];
+    rows.extend(report.findings().iter().map(finding_row));
     output::rows(&Rows {
         kind: Some("fault"),
         header: &["file", "fault", "what to do"],

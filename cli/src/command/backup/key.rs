@@ -3,11 +3,11 @@
 use std::path::PathBuf;
 
 use anyhow::Context;
-use backup_archive::place::Address;
+use backup_archive::destination::Address;
 use clap::Args;
 use serde_json::json;
 
-use super::access::{GivenKey, LocationOptions, default_key_file, save_key};
+use super::access::{ArchiveKey, LocationOptions, default_key_file, save_key};
 use crate::command::{Global, block_on};
 
 /// Write the backup key of an archive into a file; the recovery key is read from standard input
@@ -37,7 +37,7 @@ pub(super) fn run(global: &Global, key: &Key) -> anyhow::Result<()> {
     progress.set_message("reading the archive");
     let archive = block_on(&progress, key.options.open(&key.place))??;
     drop(progress);
-    save_key(&file, &GivenKey::prompt()?.open(archive.label())?)?;
+    save_key(&file, &ArchiveKey::prompt()?.open(archive.label())?)?;
     let (file, id) = (file.display().to_string(), archive.label().key.to_string());
     global.report_done(
         &format!("{file} has the backup key {id}"),

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use backup_archive::place::Address;
+use backup_archive::destination::Address;
 use backup_archive::{Archive, ArchiveError, Gap};
 use clap::Args;
 use futures::{StreamExt, TryStreamExt, stream};
@@ -12,7 +12,7 @@ use serde::Serialize;
 use super::DAY_MS;
 use super::access::LocationOptions;
 use crate::command::{Global, block_on};
-use crate::limits::ARCHIVED_GROUPS_AT_ONCE;
+use crate::limits::ARCHIVE_LIST_CONCURRENCY;
 use crate::output::{self, Cell, Rows, Tone};
 use crate::progress::Progress;
 
@@ -88,22 +88,22 @@ impl GapRow {
 pub(super) fn run(global: &Global, list: &List) -> anyhow::Result<()> {
     let progress = global.progress();
     progress.set_message("reading the archive");
-    let listed = block_on(&progress, async {
+    let listing = block_on(&progress, async {
         let archive = list.options.open(&list.place).await?;
-        anyhow::Ok(read(&archive, &progress).await?)
+        anyhow::Ok(scan_archive(&archive, &progress).await?)
     })??;
     drop(progress);
     if global.json {
-        return output::json(&listed);
+        return output::json(&listing);
     }
-    show(&listed)?;
+    show(&listing)?;
     if list.groups {
-        show_groups(&listed.groups)?;
+        show_groups(&listing.groups)?;
     }
     Ok(())
 }
 
-async fn read(archive: &Archive, progress: &Progress) -> Result<ArchiveListing, ArchiveError> {
+async fn scan_archive(archive: &Archive, progress: &Progress) -> Result<ArchiveListing, ArchiveError> {
     let ids = archive.groups_of_cluster().await?;
     let scan_group = |group: GroupId| async move {
         let (history, usage) = futures::try_join!(archive.history(group), archive.usage(group))?;
@@ -111,7 +111,7 @@ async fn read(archive: &Archive, progress: &Progress) -> Result<ArchiveListing, 
     };
     let mut scans = stream::iter(ids.clone())
         .map(scan_group)
-        .buffered(ARCHIVED_GROUPS_AT_ONCE);
+        .buffered(ARCHIVE_LIST_CONCURRENCY);
     let (mut groups, mut gaps) = (Vec::new(), Vec::new());
     while let Some((group, history, usage)) = scans.try_next().await? {
         gaps.extend(history.gaps().into_iter().map(|gap| GapRow::new(group, gap)));
@@ -124,21 +124,21 @@ async fn read(archive: &Archive, progress: &Progress) -> Result<ArchiveListing, 
         });
         progress.set_count("listing groups", groups.len(), ids.len());
     }
-    let oldest: Option<Vec<_>> = groups.iter().map(|row| row.backups_ms.first().copied()).collect();
+    let oldest_backups: Option<Vec<_>> = groups.iter().map(|row| row.backups_ms.first().copied()).collect();
     Ok(ArchiveListing {
         cluster: archive.label().cluster.to_string(),
         key: archive.label().key.to_string(),
-        from_ms: oldest.into_iter().flatten().max(),
+        from_ms: oldest_backups.into_iter().flatten().max(),
         latest_ms: groups.iter().filter_map(|row| row.latest_ms).max(),
         backup_bytes: groups.iter().map(|row| row.backup_bytes).sum(),
         log_bytes: groups.iter().map(|row| row.log_bytes).sum(),
-        days: days(&groups),
+        days: backups_by_day(&groups),
         gaps,
         groups,
     })
 }
 
-fn days(groups: &[GroupRow]) -> Vec<DayRow> {
+fn backups_by_day(groups: &[GroupRow]) -> Vec<DayRow> {
     let mut days = BTreeMap::<u64, Vec<(u64, u32)>>::new();
     for row in groups {
         for ms in &row.backups_ms {
@@ -156,20 +156,20 @@ fn days(groups: &[GroupRow]) -> Vec<DayRow> {
     days.into_values().filter_map(row).collect()
 }
 
-fn time(ms: Option<u64>, none: &str) -> Cell {
-    ms.map_or_else(|| Tone::Warning.cell(none), |ms| output::time(ms).into())
+fn time_cell(ms: Option<u64>, placeholder: &str) -> Cell {
+    ms.map_or_else(|| Tone::Warning.cell(placeholder), |ms| output::time(ms).into())
 }
 
-fn show(listed: &ArchiveListing) -> std::io::Result<()> {
+fn show(listing: &ArchiveListing) -> std::io::Result<()> {
     output::rows(&Rows {
         kind: Some("archive"),
         header: &["restores from", "latest change", "backups", "log", "backup key"],
         rows: &[vec![
-            time(listed.from_ms, "not all groups yet"),
-            time(listed.latest_ms, "none"),
-            output::bytes(listed.backup_bytes).into(),
-            output::bytes(listed.log_bytes).into(),
-            listed.key.as_str().into(),
+            time_cell(listing.from_ms, "not all groups yet"),
+            time_cell(listing.latest_ms, "none"),
+            output::bytes(listing.backup_bytes).into(),
+            output::bytes(listing.log_bytes).into(),
+            listing.key.as_str().into(),
         ]],
         empty_text: "",
     })?;
@@ -182,10 +182,10 @@ fn show(listed: &ArchiveListing) -> std::io::Result<()> {
     output::rows(&Rows {
         kind: Some("day"),
         header: &["first backup of the day", "last one", "backups", "of groups"],
-        rows: &listed.days.iter().map(row).collect::<Vec<_>>(),
+        rows: &listing.days.iter().map(row).collect::<Vec<_>>(),
         empty_text: "there is no backup yet",
     })?;
-    show_gaps(&listed.gaps)
+    show_gaps(&listing.gaps)
 }
 
 /// Shows the gaps, if there are any.
@@ -197,7 +197,7 @@ pub(super) fn show_gaps(gaps: &[GapRow]) -> std::io::Result<()> {
         vec![
             gap.group.to_string().into(),
             output::time(gap.from_ms).into(),
-            time(gap.until_ms, "the next backup"),
+            time_cell(gap.until_ms, "the next backup"),
         ]
     };
     output::gap()?;
@@ -213,9 +213,9 @@ fn show_groups(groups: &[GroupRow]) -> std::io::Result<()> {
     let row = |row: &GroupRow| {
         vec![
             row.group.to_string().into(),
-            time(row.backups_ms.first().copied(), "no backup"),
-            time(row.backups_ms.last().copied(), "none"),
-            time(row.latest_ms, "none"),
+            time_cell(row.backups_ms.first().copied(), "no backup"),
+            time_cell(row.backups_ms.last().copied(), "none"),
+            time_cell(row.latest_ms, "none"),
             output::bytes(row.backup_bytes).into(),
             output::bytes(row.log_bytes).into(),
         ]

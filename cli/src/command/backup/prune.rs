@@ -4,8 +4,8 @@
 
 use std::process::ExitCode;
 
-use backup_archive::place::Address;
-use backup_archive::{Archive, ArchiveError, PlaceErrorKind, PruneReport};
+use backup_archive::destination::Address;
+use backup_archive::{Archive, ArchiveError, DestinationErrorKind, PruneReport};
 use clap::Args;
 use mail_model::{GroupId, LogPosition};
 use serde::Serialize;
@@ -104,7 +104,7 @@ async fn prune_all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<
             // A credential may allow deleting but not copying. Backups are deleted first, so an unchanged oldest backup shows
             // that nothing was deleted.
             Err(ArchiveError::Place(error))
-                if error.kind == PlaceErrorKind::Denied
+                if error.kind == DestinationErrorKind::Denied
                     && oldest.is_some()
                     && oldest == oldest_backup(&archive, *group).await.ok() =>
             {
@@ -112,13 +112,13 @@ async fn prune_all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<
             }
             // The location is unreachable: every further group would wait just as long and fail.
             Err(ArchiveError::Place(error)) if archive.groups().await.is_err() => {
-                report.fail(group.0, format!("{error}; the remaining groups were skipped"));
+                report.record_failure(group.0, format!("{error}; the remaining groups were skipped"));
                 break;
             }
             Err(ArchiveError::Fault(fault)) => {
-                report.fail(group.0, format!("{fault}; holdfast backup check says what to do"));
+                report.record_failure(group.0, format!("{fault}; holdfast backup check says what to do"));
             }
-            Err(error) => report.fail(group.0, error.to_string()),
+            Err(error) => report.record_failure(group.0, error.to_string()),
         }
     }
     Ok(report)
@@ -136,7 +136,7 @@ impl Report {
         self.freed_bytes += pruned.freed_bytes;
     }
 
-    fn fail(&mut self, group: u32, text: String) {
+    fn record_failure(&mut self, group: u32, text: String) {
         self.troubles.push(PruneFailure { group, text });
     }
 

@@ -7,14 +7,14 @@ use std::process::ExitCode;
 use std::time::SystemTime;
 
 use anyhow::{Context, bail, ensure};
-use backup_archive::place::Address;
+use backup_archive::destination::Address;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::ClusterConfig;
 use cluster_config::restored::{BackupSource, BackupSurvey, SurveyRequest};
 use serde::Serialize;
 
-use super::access::{GivenKey, KeyOption, LocationOptions};
+use super::access::{ArchiveKey, KeyOption, LocationOptions};
 use super::replay::run_node_binary;
 use crate::bootstrap::{ClusterDraft, NodeLocations, PlannedCluster, RecoveryKey};
 use crate::command::mailbox::deleted::counted;
@@ -22,20 +22,20 @@ use crate::command::{Global, init, moment, note};
 use crate::exit::NEEDS_ATTENTION;
 use crate::output;
 
-const HEADING: &str = "Options for a whole cluster";
+const HELP_HEADING: &str = "Options for a whole cluster";
 
 /// Options that apply only to restoring a whole cluster.
 #[derive(clap::Args)]
 #[group(skip)]
 pub(super) struct Options {
     /// Create the cluster of the cluster file from the backup, instead of holdfast init
-    #[arg(long, help_heading = HEADING)]
+    #[arg(long, help_heading = HELP_HEADING)]
     pub(super) cluster: bool,
     /// A node on this machine (repeatable); the files of all other nodes go to --bundles. By default all nodes are local
-    #[arg(long, value_name = "NAME", conflicts_with_all = ["account", "all_accounts"], help_heading = HEADING)]
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["account", "all_accounts"], help_heading = HELP_HEADING)]
     node: Vec<String>,
     /// Where to write the files to copy to nodes on other machines [default: bundles, beside the cluster file]
-    #[arg(long, value_name = "DIR", conflicts_with_all = ["account", "all_accounts"], help_heading = HEADING)]
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["account", "all_accounts"], help_heading = HELP_HEADING)]
     bundles: Option<PathBuf>,
 }
 
@@ -93,15 +93,15 @@ pub(super) fn run(
     let config = global.cluster()?;
     config.check_certificate(SystemTime::now())?;
     let bundles = init::bundles_dir(&config, options.bundles.as_deref())?;
-    let places = NodeLocations {
+    let locations = NodeLocations {
         local_nodes: &options.node,
         bundles: &bundles,
     };
     let PreparedRestore {
-        founding,
+        founding: planned_cluster,
         is_key_new,
         summary,
-    } = match source.prepare(global, &config, places) {
+    } = match source.prepare(global, &config, locations) {
         Ok(prepared) => prepared,
         Err(error) => {
             let incomplete = error.downcast::<IncompleteBackup>()?;
@@ -119,7 +119,7 @@ pub(super) fn run(
     if is_dry_run {
         return global.report_done("no cluster was created", &summary).map(|()| status);
     }
-    init::complete(global, &config, (founding, Some(summary)), is_key_new)?;
+    init::complete(global, &config, (planned_cluster, Some(summary)), is_key_new)?;
     if !(global.json || global.quiet) {
         output::line(
             "--init-shelves reads the backup, so each machine has to reach it. Once the nodes run:\n  \
@@ -136,7 +136,7 @@ impl RestoreSource<'_> {
         &self,
         global: &Global,
         config: &ClusterConfig,
-        places: NodeLocations<'_>,
+        locations: NodeLocations<'_>,
     ) -> anyhow::Result<PreparedRestore> {
         self.at.map_or(Ok(()), moment::ensure_past)?;
         let credential = self.access.credential(self.place)?;
@@ -146,18 +146,18 @@ impl RestoreSource<'_> {
             config.id != Some(label.cluster),
             "the cluster file has the id of the former cluster: remove that line, since the restored cluster needs a new id"
         );
-        let given_key = self.key.read_explicit()?;
+        let archive_key = self.key.read_explicit()?;
         let source = BackupSource {
             place: self.place.to_string(),
             credential: STANDARD.encode(credential.to_bytes()),
-            key: given_key.open(label)?.to_string(),
+            key: archive_key.open(label)?.to_string(),
         };
-        let (former_authority, recovery_key) = match given_key {
-            GivenKey::Recovery(key) => (Some(key.open(label.cluster, &label.sealed_authority_key)?), key),
-            GivenKey::Backup(_) => (None, RecoveryKey::generate()?),
+        let (former_authority, recovery_key) = match archive_key {
+            ArchiveKey::Recovery(key) => (Some(key.open(label.cluster, &label.sealed_authority_key)?), key),
+            ArchiveKey::Backup(_) => (None, RecoveryKey::generate()?),
         };
         let is_key_new = former_authority.is_none();
-        let draft = ClusterDraft::new(config, places, recovery_key, SystemTime::now());
+        let draft = ClusterDraft::new(config, locations, recovery_key, SystemTime::now());
         let draft = draft.context("the cluster was not created")?;
         // Report conflicting files before the slow scan of the backup.
         draft.plan_empty(None).context("the cluster was not created")?;
@@ -168,7 +168,7 @@ impl RestoreSource<'_> {
             heir: draft.new_cluster_keys(),
         };
         let survey = survey(global, &request)?;
-        let summary = Summary::of(&survey);
+        let summary = Summary::from_survey(&survey);
         if let Some(row) = summary
             .groups
             .iter()
@@ -190,9 +190,9 @@ impl RestoreSource<'_> {
         if !(global.json || global.quiet) {
             summary.show(config, is_key_new)?;
         }
-        let founding = draft.plan_restored(survey, &request.source);
+        let planned_cluster = draft.plan_restored(survey, &request.source);
         Ok(PreparedRestore {
-            founding: founding.context("the cluster was not created")?,
+            founding: planned_cluster.context("the cluster was not created")?,
             is_key_new,
             summary,
         })
@@ -208,7 +208,7 @@ fn survey(global: &Global, request: &SurveyRequest) -> anyhow::Result<BackupSurv
 }
 
 impl Summary {
-    fn of(BackupSurvey { restored, losses, .. }: &BackupSurvey) -> Self {
+    fn from_survey(BackupSurvey { restored, losses, .. }: &BackupSurvey) -> Self {
         let groups = restored.groups.iter().zip(losses).map(|(group, loss)| GroupRow {
             group: group.id.0,
             time_ms: group.time_ms,
@@ -228,14 +228,14 @@ impl Summary {
     fn losses(&self) -> impl Iterator<Item = String> {
         self.groups.iter().flat_map(|row| {
             let (group, time) = (row.group, output::time(row.time_ms));
-            let log = format!("the log of group {group} ends early: its changes after {time} UTC are lost");
-            let bodies = format!(
+            let log_loss = format!("the log of group {group} ends early: its changes after {time} UTC are lost");
+            let body_loss = format!(
                 "group {group} lacks {} of message bodies",
                 counted(row.missing_pieces, "piece")
             );
             let lines = [
-                row.ends_early.then_some(log),
-                (row.missing_pieces > 0).then_some(bodies),
+                row.ends_early.then_some(log_loss),
+                (row.missing_pieces > 0).then_some(body_loss),
             ];
             lines.into_iter().flatten().chain(row.unreadable.iter().cloned())
         })

@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 
 use anyhow::{Context, ensure};
 use backup_archive::BackupKey;
-use backup_archive::place::{Address, Credential};
+use backup_archive::destination::{Address, Credential};
 use cluster_config::admin::{BackupCheckInput, BackupCheckOutput, GetLabel, Password};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -16,14 +16,14 @@ use crate::demo::NODE_PROGRAM;
 
 /// Replays the latest state of each group, and checks it. Blocks.
 pub(super) fn check(place: &Address, credential: &Credential, key: &BackupKey) -> anyhow::Result<BackupCheckOutput> {
-    let order = BackupCheckInput {
+    let input = BackupCheckInput {
         archive: GetLabel {
             place: place.to_string(),
             place_password: Some(Password(serde_json::to_string(credential)?)),
         },
         key_password: Password(key.to_string()),
     };
-    run_node_binary("--check-backup", &order)
+    run_node_binary("--check-backup", &input)
 }
 
 /// Runs the node binary with `option`, sends it `request` as JSON, and reads its report. Blocks.
@@ -33,8 +33,8 @@ pub(super) fn run_node_binary<T: DeserializeOwned>(option: &str, request: &impl 
     let program = program.with_file_name(NODE_PROGRAM);
     let mut command = Command::new(&program);
     let command = command.arg(option).stdin(Stdio::piped());
-    let started = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
-    let mut child = started.with_context(|| format!("run {}, which replays the archive", program.display()))?;
+    let spawn_result = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
+    let mut child = spawn_result.with_context(|| format!("run {}, which replays the archive", program.display()))?;
     // If the child has already exited, its standard error explains why.
     let _ = child.stdin.take().map(|mut input| input.write_all(&request));
     let output = child.wait_with_output()?;

@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use anyhow::{Context, anyhow, bail, ensure};
-use backup_archive::place::Address;
+use backup_archive::destination::Address;
 use backup_archive::{KeyId, Label};
 use clap::builder::RangedU64ValueParser;
 use clap::{ArgGroup, Args};
@@ -22,7 +22,7 @@ use crate::admin_client::{AdminClient, CallError};
 use crate::command::mailbox::deleted::{counted, describe_existing_copies, non_empty_text};
 use crate::command::{Global, block_on, moment, note};
 use crate::exit::{NEEDS_ATTENTION, UNCERTAIN};
-use crate::limits::{RESTORE_ASKED_EVERY, RESTORE_SILENT_FOR};
+use crate::limits::{RESTORE_POLL_INTERVAL, RESTORE_REPLY_TIMEOUT};
 use crate::output::{self, Cell, Rows};
 use crate::progress::Progress;
 
@@ -123,9 +123,9 @@ impl Restore {
     }
 
     /// Builds the request that names the archive. Without location options, the node uses its own credential for the location.
-    fn archive(&self) -> anyhow::Result<GetLabel> {
+    fn label_request(&self) -> anyhow::Result<GetLabel> {
         let credential = match self.options.credential(&self.place) {
-            Err(_) if !self.options.is_given() => None,
+            Err(_) if !self.options.is_specified() => None,
             credential => Some(serde_json::to_string(&credential?)?),
         };
         Ok(GetLabel {
@@ -137,17 +137,17 @@ impl Restore {
 
 pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode> {
     if restore.whole.cluster {
-        let wanted = RestoreSource {
+        let source = RestoreSource {
             place: &restore.place,
             access: &restore.options,
             key: &restore.key,
             at: restore.at,
             accepts_gap: restore.accept_gap,
         };
-        return rebuild::run(global, &wanted, &restore.whole, restore.dry_run);
+        return rebuild::run(global, &source, &restore.whole, restore.dry_run);
     }
     restore.at.map_or(Ok(()), moment::ensure_past)?;
-    let (client, archive) = (AdminClient::new(global.cluster()?)?, restore.archive()?);
+    let (client, archive) = (AdminClient::new(global.cluster()?)?, restore.label_request()?);
     let (node, label) = global.block_on(find_node_for_archive(&client, &archive))??;
     let call = StartRestore {
         archive,
@@ -157,38 +157,38 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
     if let Some(at_ms) = restore.at.filter(|_| !global.quiet) {
         note(&format!("the exact time is --at {}", moment::format_exact(at_ms)));
     }
-    let (progress, mut all) = (global.progress(), RestoreReport::default());
-    let followed = block_on(&progress, async {
+    let (progress, mut report) = (global.progress(), RestoreReport::default());
+    let follow_result = block_on(&progress, async {
         let job = client.call(node, &call).await?;
-        anyhow::Ok(follow((&client, node), job, &progress, &mut all).await)
+        anyhow::Ok(follow((&client, node), job, &progress, &mut report).await)
     })??;
     drop(progress);
-    let is_outcome_unknown = followed.is_err();
-    all.trouble = followed.err().map(|error| error.to_string()).or(all.trouble);
+    let is_outcome_unknown = follow_result.is_err();
+    report.trouble = follow_result.err().map(|error| error.to_string()).or(report.trouble);
 
-    let problems = all.accounts.iter().filter_map(|account| {
+    let problems = report.accounts.iter().filter_map(|account| {
         let text = account.trouble.as_ref()?;
         Some(output::escaped(&format!("{}: {text}", account.address)))
     });
-    let problems: Vec<_> = problems.chain(all.trouble.as_deref().map(output::escaped)).collect();
+    let problems: Vec<_> = problems.chain(report.trouble.as_deref().map(output::escaped)).collect();
     let was_processed = |account: &RestoredAccount| account.has_changed || account.trouble.is_none();
-    if !is_outcome_unknown && !all.accounts.iter().any(was_processed) {
+    if !is_outcome_unknown && !report.accounts.iter().any(was_processed) {
         ensure!(problems.is_empty(), problems.join("\n"));
         bail!("there was no account at that time");
     }
-    if problems.is_empty() && all.accounts.iter().all(|account| account.folders.is_empty()) {
+    if problems.is_empty() && report.accounts.iter().all(|account| account.folders.is_empty()) {
         bail!("no message of that time matches, and nothing changed");
     }
-    show(global, restore, &all)?;
+    show(global, restore, &report)?;
     problems.iter().for_each(|text| note(text));
     if !problems.is_empty() {
         note(&format!(
             "the restore is incomplete: {} restores the rest",
-            retry_command(restore, &all)
+            retry_command(restore, &report)
         ));
     }
-    let has_all = |account: &RestoredAccount| account.lacking == 0 && account.metadata_left_out == 0;
-    let is_complete = problems.is_empty() && all.accounts.iter().all(has_all);
+    let is_fully_restored = |account: &RestoredAccount| account.lacking == 0 && account.metadata_left_out == 0;
+    let is_complete = problems.is_empty() && report.accounts.iter().all(is_fully_restored);
     Ok(match (is_outcome_unknown, is_complete) {
         (true, _) => UNCERTAIN.into(),
         (false, false) => NEEDS_ATTENTION.into(),
@@ -213,7 +213,7 @@ async fn find_node_for_archive<'c>(
                 };
                 return Ok((node, label));
             }
-            Err(CallError::AllNodesFailed(more)) => errors.extend(more),
+            Err(CallError::AllNodesFailed(node_errors)) => errors.extend(node_errors),
             Err(error) => return Err(error.into()),
         }
     }
@@ -225,19 +225,30 @@ async fn follow(
     (client, node): (&AdminClient, &NodeConfig),
     job: u64,
     progress: &Progress,
-    all: &mut RestoreReport,
+    combined: &mut RestoreReport,
 ) -> anyhow::Result<()> {
     let mut last_reply_at = Instant::now();
-    while !all.is_over {
-        sleep(RESTORE_ASKED_EVERY).await;
-        let known = all.accounts.len();
-        match client.call(node, &GetRestore { job, known }).await {
+    while !combined.is_over {
+        sleep(RESTORE_POLL_INTERVAL).await;
+        let received_accounts = combined.accounts.len();
+        match client
+            .call(
+                node,
+                &GetRestore {
+                    job,
+                    known: received_accounts,
+                },
+            )
+            .await
+        {
             Ok(report) => {
                 progress.set_message(output::escaped(&report.doing));
-                all.accounts.extend(report.accounts);
-                (all.is_over, all.trouble, last_reply_at) = (report.is_over, report.trouble, Instant::now());
+                combined.accounts.extend(report.accounts);
+                (combined.is_over, combined.trouble, last_reply_at) = (report.is_over, report.trouble, Instant::now());
             }
-            Err(error) if matches!(error, CallError::Failed { .. }) || last_reply_at.elapsed() > RESTORE_SILENT_FOR => {
+            Err(error)
+                if matches!(error, CallError::Failed { .. }) || last_reply_at.elapsed() > RESTORE_REPLY_TIMEOUT =>
+            {
                 return Err(anyhow!("more may have been restored than is shown: {error}"));
             }
             Err(_) => progress.set_message(format!("waiting for node {}", node.name)),
@@ -247,30 +258,30 @@ async fn follow(
 }
 
 /// Describes how to request the same state again. A relative time such as `2h`, or no time, would select a later state.
-fn retry_command(restore: &Restore, all: &RestoreReport) -> String {
-    let states = all.accounts.iter().filter_map(|account| account.state_ms);
+fn retry_command(restore: &Restore, report: &RestoreReport) -> String {
+    let states = report.accounts.iter().filter_map(|account| account.state_ms);
     let at = restore.at.or(states.max()).map(moment::format_exact);
     format!("the same command with --at {}", at.as_deref().unwrap_or("TIME"))
 }
 
-fn sum(folders: &[&RestoredFolder], of: fn(&RestoredFolder) -> u64) -> u64 {
-    folders.iter().map(|folder| of(folder)).sum()
+fn sum(folders: &[&RestoredFolder], field: fn(&RestoredFolder) -> u64) -> u64 {
+    folders.iter().map(|folder| field(folder)).sum()
 }
 
-fn show(global: &Global, restore: &Restore, all: &RestoreReport) -> anyhow::Result<()> {
+fn show(global: &Global, restore: &Restore, report: &RestoreReport) -> anyhow::Result<()> {
     if global.json {
-        let folders: Vec<_> = all.accounts.iter().flat_map(|account| &account.folders).collect();
+        let folders: Vec<_> = report.accounts.iter().flat_map(|account| &account.folders).collect();
         return output::json(&json!({
             "dry_run": restore.dry_run,
             "messages": sum(&folders, |folder| folder.messages),
             "bytes": sum(&folders, |folder| folder.bytes),
             "present": sum(&folders, |folder| folder.present),
             "folders": folders,
-            "accounts": all.accounts,
-            "trouble": all.trouble,
+            "accounts": report.accounts,
+            "trouble": report.trouble,
         }));
     }
-    if let ([account], false) = (&all.accounts[..], global.quiet && !restore.dry_run) {
+    if let ([account], false) = (&report.accounts[..], global.quiet && !restore.dry_run) {
         output::rows(&Rows {
             kind: Some("folder"),
             header: &["FOLDER", "INTO", "MESSAGES", "SIZE", "THERE ALREADY"],
@@ -278,16 +289,18 @@ fn show(global: &Global, restore: &Restore, all: &RestoreReport) -> anyhow::Resu
             empty_text: "no folder was restored",
         })?;
     }
-    for account in all.accounts.iter().filter(|account| !account.folders.is_empty()) {
+    for account in report.accounts.iter().filter(|account| !account.folders.is_empty()) {
         print_account_summary(global, restore, account).context("write the result")?;
     }
     if !restore.in_place && !restore.dry_run && !global.quiet {
         let days = counted(restore.keep_days.into(), "day");
-        note(&format!("the restored folders expire in {days}; rename a folder to keep it"));
+        note(&format!(
+            "the restored folders expire in {days}; rename a folder to keep it"
+        ));
         if !restore.show {
-            let again = retry_command(restore, all);
+            let command = retry_command(restore, report);
             note(&format!(
-                "mail clients find them only by name: {again} --show lists and subscribes them"
+                "mail clients find them only by name: {command} --show lists and subscribes them"
             ));
         }
     }
@@ -307,8 +320,8 @@ fn cells(folder: &RestoredFolder) -> Vec<Cell> {
 
 fn print_account_summary(global: &Global, restore: &Restore, account: &RestoredAccount) -> std::io::Result<()> {
     let folders: Vec<_> = account.folders.iter().collect();
-    let top = folders.first().filter(|_| !restore.in_place);
-    let top = top.and_then(|folder| folder.into.split('/').next());
+    let top_folder = folders.first().filter(|_| !restore.in_place);
+    let top_folder = top_folder.and_then(|folder| folder.into.split('/').next());
     if !global.quiet || restore.dry_run {
         output::line(&output::escaped(&format!(
             "{} {} {} ({}) back {}, from the state of {} UTC",
@@ -316,7 +329,7 @@ fn print_account_summary(global: &Global, restore: &Restore, account: &RestoredA
             if restore.dry_run { "would get" } else { "has" },
             counted(sum(&folders, |folder| folder.messages), "message"),
             output::bytes(sum(&folders, |folder| folder.bytes)),
-            top.map_or_else(|| "in place".to_owned(), |top| format!("in '{top}'")),
+            top_folder.map_or_else(|| "in place".to_owned(), |top_folder| format!("in '{top_folder}'")),
             output::time(account.state_ms.unwrap_or_default())
         )))?;
     }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::{Context, bail, ensure};
-use backup_archive::place::Address;
+use backup_archive::destination::Address;
 use clap::Args;
 use cluster_config::admin::{BackupGroupRow, BackupReport, GetBackup, RunBackup, group_list};
 use serde::Serialize;
@@ -19,7 +19,7 @@ use crate::command::config::counted;
 use crate::command::mailbox::deleted;
 use crate::command::{Global, block_on, note};
 use crate::exit::NEEDS_ATTENTION;
-use crate::limits::{BACKUP_ERROR_AWAITED, BACKUP_LOOK_EVERY, BACKUP_SILENCE_AWAITED};
+use crate::limits::{BACKUP_ERROR_TIMEOUT, BACKUP_POLL_INTERVAL, BACKUP_STALL_TIMEOUT};
 use crate::output;
 use crate::progress::Progress;
 
@@ -78,32 +78,38 @@ struct MissingRow {
 
 pub(super) fn run(global: &Global, run: &Run) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
-    let before = global.block_on(client.call_any(&GetBackup {}))??;
-    let (place, run_ms) = match &run.to {
+    let previous = global.block_on(client.call_any(&GetBackup {}))??;
+    let (destination, run_ms) = match &run.to {
         Some(to) => {
-            let place = (to, run.options.credential(to)?);
-            let run_ms = set_up(global, &client, place, run.key.as_deref(), (before.place, run.yes))?;
+            let destination = (to, run.options.credential(to)?);
+            let run_ms = set_up(
+                global,
+                &client,
+                destination,
+                run.key.as_deref(),
+                (previous.place, run.yes),
+            )?;
             (to.to_string(), run_ms)
         }
         None => {
             let run_ms = global.block_on(client.call_any(&RunBackup {}))??;
-            (before.place.unwrap_or_default(), run_ms)
+            (previous.place.unwrap_or_default(), run_ms)
         }
     };
     let mut outcome = Outcome {
-        place,
+        place: destination,
         run_ms,
         ..Outcome::default()
     };
-    let place = output::escaped(&outcome.place);
+    let destination = output::escaped(&outcome.place);
     if run.no_wait {
-        let text = format!("the backup to {place} has begun: holdfast backup status shows its progress");
+        let text = format!("the backup to {destination} has begun: holdfast backup status shows its progress");
         return global.report_done(&text, &outcome).map(|()| ExitCode::SUCCESS);
     }
     let progress = global.progress();
-    let waited = block_on(&progress, wait(&client, &progress, &mut outcome))?;
+    let wait_result = block_on(&progress, wait(&client, &progress, &mut outcome))?;
     drop(progress);
-    if let Err(error) = waited {
+    if let Err(error) = wait_result {
         note(&output::escaped(&format!("the backup is not complete: {error:#}")));
         if global.json {
             output::json(&outcome)?;
@@ -114,18 +120,21 @@ pub(super) fn run(global: &Global, run: &Run) -> anyhow::Result<ExitCode> {
         counted(outcome.groups, "group", "groups"),
         output::bytes(outcome.added_bytes),
     );
-    global.report_done(&format!("backed up {groups} to {place}, and added {bytes}"), &outcome)?;
+    global.report_done(
+        &format!("backed up {groups} to {destination}, and added {bytes}"),
+        &outcome,
+    )?;
     Ok(ExitCode::SUCCESS)
 }
 
 /// Waits as long as the nodes make progress. Shows each error once and keeps waiting, because another node may take over.
 async fn wait(client: &AdminClient, progress: &Progress, outcome: &mut Outcome) -> anyhow::Result<()> {
-    let (mut last_progress_at, mut shown) = (Instant::now(), BTreeSet::new());
+    let (mut last_progress_at, mut reported_nodes) = (Instant::now(), BTreeSet::new());
     loop {
-        sleep(BACKUP_LOOK_EVERY).await;
+        sleep(BACKUP_POLL_INTERVAL).await;
         let mut report = match client.call_any(&GetBackup {}).await {
             Ok(report) => report,
-            Err(_) if last_progress_at.elapsed() < BACKUP_ERROR_AWAITED => continue,
+            Err(_) if last_progress_at.elapsed() < BACKUP_ERROR_TIMEOUT => continue,
             Err(error) => return Err(error).context("no node reports its progress"),
         };
         let is_written = |row: &BackupGroupRow| row.base.is_some_and(|base| base.run_ms >= outcome.run_ms);
@@ -142,17 +151,17 @@ async fn wait(client: &AdminClient, progress: &Progress, outcome: &mut Outcome) 
         if outcome.lacking.is_empty() {
             return outcome.ensure_no_missing_bodies();
         }
-        let what = format!("backing up: {} added", output::bytes(outcome.added_bytes));
-        progress.set_count(&what, outcome.groups - outcome.lacking.len(), outcome.groups);
-        let lacking = report.groups.iter().filter(|row| outcome.lacking.contains(&row.group));
-        for error in lacking.filter_map(|row| row.error.as_ref()) {
-            if error.run_ms >= outcome.run_ms && shown.insert(error.node.clone()) {
+        let label = format!("backing up: {} added", output::bytes(outcome.added_bytes));
+        progress.set_count(&label, outcome.groups - outcome.lacking.len(), outcome.groups);
+        let pending_groups = report.groups.iter().filter(|row| outcome.lacking.contains(&row.group));
+        for error in pending_groups.filter_map(|row| row.error.as_ref()) {
+            if error.run_ms >= outcome.run_ms && reported_nodes.insert(error.node.clone()) {
                 progress.suspend(|| note(&output::escaped(&format!("node {}: {}", error.node, error.text))));
             }
         }
         let stall_timeout = match outcome.errors.is_empty() {
-            true => BACKUP_SILENCE_AWAITED,
-            false => BACKUP_ERROR_AWAITED,
+            true => BACKUP_STALL_TIMEOUT,
+            false => BACKUP_ERROR_TIMEOUT,
         };
         if last_progress_at.elapsed() >= stall_timeout {
             let groups = group_list(outcome.lacking.iter().copied());
@@ -177,16 +186,18 @@ impl Outcome {
     fn update(&mut self, report: &BackupReport) -> bool {
         let base_of = |row: &BackupGroupRow| row.base.filter(|base| base.run_ms >= self.run_ms);
         let is_done = |row: &&BackupGroupRow| base_of(row).is_some_and(|base| base.is_unverified != Some(true));
-        let lacking = Vec::from_iter(report.groups.iter().filter(|row| !is_done(row)));
-        let running = || lacking.iter().filter_map(|row| row.running.as_ref());
-        let done = report.groups.iter().filter_map(base_of).map(|base| base.added_bytes);
-        let added_bytes = done.chain(running().map(|running| running.added_bytes)).sum();
-        let errors = lacking.iter().filter_map(|row| row.error.as_ref());
+        let pending_groups = Vec::from_iter(report.groups.iter().filter(|row| !is_done(row)));
+        let running = || pending_groups.iter().filter_map(|row| row.running.as_ref());
+        let completed_bytes = report.groups.iter().filter_map(base_of).map(|base| base.added_bytes);
+        let added_bytes = completed_bytes
+            .chain(running().map(|running| running.added_bytes))
+            .sum();
+        let errors = pending_groups.iter().filter_map(|row| row.error.as_ref());
         let errors = errors.filter(|error| error.run_ms >= self.run_ms);
         self.errors = errors
             .map(|error| format!("node {}: {}", error.node, error.text))
             .collect();
-        if lacking.iter().any(|row| base_of(row).is_some()) {
+        if pending_groups.iter().any(|row| base_of(row).is_some()) {
             self.errors.extend(report.troubles.iter().cloned());
         }
         let missing = |row: &BackupGroupRow| {
@@ -194,10 +205,10 @@ impl Outcome {
             (pieces > 0).then_some(MissingRow { group, pieces })
         };
         self.missing = report.groups.iter().filter_map(missing).collect();
-        let has_progressed = running().next().is_some() || lacking.len() != self.lacking.len();
-        self.lacking = lacking.iter().map(|row| row.group).collect();
+        let has_progressed = running().next().is_some() || pending_groups.len() != self.lacking.len();
+        self.lacking = pending_groups.iter().map(|row| row.group).collect();
         (self.groups, self.added_bytes) = (report.groups.len(), added_bytes);
-        self.is_complete = lacking.is_empty() && self.missing.is_empty();
+        self.is_complete = pending_groups.is_empty() && self.missing.is_empty();
         has_progressed
     }
 }

@@ -68,8 +68,8 @@ pub(super) fn run(global: &Global, schedule: &Schedule) -> anyhow::Result<()> {
 
 pub(super) fn stop(global: &Global, stop: &Stop) -> anyhow::Result<()> {
     let client = AdminClient::new(global.cluster()?)?;
-    let place = global.block_on(client.call_any(&GetBackup {}))??.place;
-    let what = &place.context("the cluster writes no backup")?;
+    let destination = global.block_on(client.call_any(&GetBackup {}))??.place;
+    let what = &destination.context("the cluster writes no backup")?;
     if !stop.yes {
         confirm(&format!("Stop the backup to {what}?"))?;
     }
@@ -86,11 +86,11 @@ pub(super) fn describe_schedule(report: &BackupReport) -> String {
     };
     let (hour, minute) = (schedule.at_minute / 60, schedule.at_minute % 60);
     let (zone, log_every_s) = (output::escaped(&schedule.time_zone), schedule.log_every_s);
-    let next = report
+    let next_run = report
         .next_run_ms
         .map(|ms| format!("; next run {} UTC", output::time(ms)));
-    let next = next.unwrap_or_default();
-    format!("a run every {days} at {hour:02}:{minute:02} {zone}, the log every {log_every_s} s{next}")
+    let next_run = next_run.unwrap_or_default();
+    format!("a run every {days} at {hour:02}:{minute:02} {zone}, the log every {log_every_s} s{next_run}")
 }
 
 fn minute_of_day(text: &str) -> Result<u32, &'static str> {

@@ -30,11 +30,11 @@ pub(super) fn run(serve: &Serve) -> anyhow::Result<()> {
         !stdin().is_terminal(),
         "this command talks to another holdfast, which starts it by SSH: see holdfast backup serve --help"
     );
-    let (from, to) = (tokio::io::stdin(), tokio::io::stdout());
-    Ok(run_until_interrupted(backup_archive::place::serve(
+    let (input, output) = (tokio::io::stdin(), tokio::io::stdout());
+    Ok(run_until_interrupted(backup_archive::destination::serve(
         &serve.directory,
         serve.append_only,
-        from,
-        to,
+        input,
+        output,
     ))??)
 }

@@ -8,7 +8,7 @@ use std::io::{IsTerminal, stderr, stdin};
 use std::path::Path;
 
 use anyhow::{Context, bail, ensure};
-use backup_archive::place::{Address, Credential};
+use backup_archive::destination::{Address, Credential};
 use backup_archive::{ArchiveError, BackupKey, KeyId};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -17,10 +17,10 @@ use cluster_config::admin::{
 };
 use cluster_config::{NodeConfig, text, tls};
 
-use super::access::{GivenKey, default_key_file, save_key};
+use super::access::{ArchiveKey, default_key_file, save_key};
 use crate::admin_client::{AdminClient, CallError};
 use crate::command::{Global, note};
-use crate::limits::ANSWER_WITHIN;
+use crate::limits::REPLY_TIMEOUT;
 use crate::output;
 
 /// Sets the backup destination, and returns the start time of the new run. `current_destination` is the cluster's current
@@ -30,48 +30,53 @@ pub(super) fn set_up(
     client: &AdminClient,
     (address, credential): (&Address, Credential),
     key_file: Option<&Path>,
-    (former, is_confirmed): (Option<String>, bool),
+    (current_destination, is_confirmed): (Option<String>, bool),
 ) -> anyhow::Result<u64> {
-    let (place, secret) = (address.to_string(), BackupAccess(encode_secret(&credential.to_bytes())));
-    if let Some(former) = former.as_ref().filter(|former| **former != place && !is_confirmed) {
-        confirm(&format!("Write to {place}, and no longer to {former}?"))?;
+    let (destination, secret) = (address.to_string(), BackupAccess(encode_secret(&credential.to_bytes())));
+    if let Some(current_destination) = current_destination
+        .as_ref()
+        .filter(|current_destination| **current_destination != destination && !is_confirmed)
+    {
+        confirm(&format!(
+            "Write to {destination}, and no longer to {current_destination}?"
+        ))?;
     }
-    let reach = ProbeArchive {
-        place: place.clone(),
+    let probe = ProbeArchive {
+        place: destination.clone(),
         secret: secret.clone(),
     };
-    let (mut found, unreachable) = global.block_on(probe_archives(client, &reach))??;
-    let existing = found.iter().find_map(|(_, archive)| archive.clone());
+    let (mut archives, unreachable) = global.block_on(probe_archives(client, &probe))??;
+    let existing = archives.iter().find_map(|(_, archive)| archive.clone());
     let file = key_file.map_or_else(|| default_key_file(client.config()), Path::to_owned);
-    let key = backup_key(&file, &place, existing.as_ref())?;
+    let key = backup_key(&file, &destination, existing.as_ref())?;
     let sealing = key.sealing_key()?;
     if existing.is_none() {
         let cluster = global.block_on(client.call_any(&GetAuthority {}))??.cluster.parse()?;
         let authority = tls::authority_key(&client.config().admin_authority())?;
-        let make = CreateArchive {
-            place: place.clone(),
+        let create_call = CreateArchive {
+            place: destination.clone(),
             secret: secret.clone(),
             key: sealing.id().0,
             secret_key: encode_secret(&key.seal_to_authority(cluster, &authority)?),
         };
-        global.block_on(client.call_any(&make))??;
-        (found, _) = global.block_on(probe_archives(client, &reach))??;
+        global.block_on(client.call_any(&create_call))??;
+        (archives, _) = global.block_on(probe_archives(client, &probe))??;
     }
-    ensure_same(&place, &found)?;
-    if found
+    ensure_same_archive(&destination, &archives)?;
+    if archives
         .iter()
         .flat_map(|(_, archive)| archive)
         .any(|archive| archive.replaces_files)
     {
         note(&format!(
-            "the server of {place} ignores conditional writes (If-None-Match), so a node may overwrite a file: turn on versioning"
+            "the server of {destination} ignores conditional writes (If-None-Match), so a node may overwrite a file: turn on versioning"
         ));
     }
     let call = SetBackupDestination {
-        place,
+        place: destination,
         secret,
         secret_key: encode_secret(&sealing.to_bytes()),
-        replaces: former,
+        replaces: current_destination,
     };
     let run_ms = global.block_on(client.call_any(&call))??;
     for error in unreachable {
@@ -97,65 +102,76 @@ type ArchivesByNode<'c> = Vec<(&'c NodeConfig, Option<ArchiveRow>)>;
 /// Returns the archive that each reachable node finds at the location, and the errors of the other nodes.
 async fn probe_archives<'c>(
     client: &'c AdminClient,
-    reach: &ProbeArchive,
+    probe: &ProbeArchive,
 ) -> anyhow::Result<(ArchivesByNode<'c>, Vec<CallError>)> {
-    let (mut found, mut unreachable) = (Vec::new(), Vec::new());
-    for (node, answer) in client.call_all(reach, ANSWER_WITHIN).await {
+    let (mut archives, mut unreachable) = (Vec::new(), Vec::new());
+    for (node, answer) in client.call_all(probe, REPLY_TIMEOUT).await {
         match answer {
-            Ok(archive) => found.push((node, archive)),
+            Ok(archive) => archives.push((node, archive)),
             Err(error @ CallError::Failed { .. }) => return Err(error.into()),
             Err(error) => unreachable.push(error),
         }
     }
-    ensure!(!found.is_empty(), CallError::AllNodesFailed(unreachable));
-    Ok((found, unreachable))
+    ensure!(!archives.is_empty(), CallError::AllNodesFailed(unreachable));
+    Ok((archives, unreachable))
 }
 
-fn ensure_same(place: &str, found: &ArchivesByNode<'_>) -> anyhow::Result<()> {
-    let first = found.iter().find(|(_, archive)| archive.is_some());
-    let (first, archive) = first.with_context(|| format!("no node finds an archive in {place}"))?;
-    let mark = |archive: &Option<ArchiveRow>| archive.as_ref().map(|archive| archive.mark.clone());
-    let others = found.iter().filter(|(_, other)| mark(other) != mark(archive));
-    let others = Vec::from_iter(others.map(|(node, _)| node.name.as_str()));
+fn ensure_same_archive(destination: &str, archives: &ArchivesByNode<'_>) -> anyhow::Result<()> {
+    let first = archives.iter().find(|(_, archive)| archive.is_some());
+    let (first, archive) = first.with_context(|| format!("no node finds an archive in {destination}"))?;
+    let archive_mark = |archive: &Option<ArchiveRow>| archive.as_ref().map(|archive| archive.mark.clone());
+    let mismatching = archives
+        .iter()
+        .filter(|(_, other)| archive_mark(other) != archive_mark(archive));
+    let mismatching = Vec::from_iter(mismatching.map(|(node, _)| node.name.as_str()));
     ensure!(
-        others.is_empty(),
-        "the archive that node {} finds in {place} is not there for {}: a directory has to be the same shared one on all \
+        mismatching.is_empty(),
+        "the archive that node {} finds in {destination} is not there for {}: a directory has to be the same shared one on all \
          nodes, as by NFS. Or write over SSH, to USER@HOST:DIRECTORY",
         first.name,
-        others.join(", ")
+        mismatching.join(", ")
     );
     Ok(())
 }
 
 /// Reads the key from the file. For a new archive, creates the key if the file does not exist.
-fn backup_key(file: &Path, place: &str, archive: Option<&ArchiveRow>) -> anyhow::Result<BackupKey> {
-    let shown = file.display();
+fn backup_key(file: &Path, destination: &str, archive: Option<&ArchiveRow>) -> anyhow::Result<BackupKey> {
+    let file_name = file.display();
     ensure!(
         archive.is_none_or(|archive| archive.is_ours),
-        "{place} has the archive of another cluster: choose an empty location"
+        "{destination} has the archive of another cluster: choose an empty location"
     );
     let advice = "name the file of its key with --key; holdfast backup key PLACE makes that file from the recovery key";
     if !file.exists() {
         ensure!(
             archive.is_none(),
-            "{place} has an archive, and there is no {shown}: {advice}"
+            "{destination} has an archive, and there is no {file_name}: {advice}"
         );
         let key = BackupKey::generate();
         save_key(file, &key)?;
         note(&format!(
-            "the backup key is in {shown}. Keep a copy away from the cluster: only this key and the recovery key open the archive"
+            "the backup key is in {file_name}. Keep a copy away from the cluster: only this key and the recovery key open the archive"
         ));
         return Ok(key);
     }
-    let saved = text::read_file(file).with_context(|| format!("read {shown}"))?;
-    let GivenKey::Backup(key) = GivenKey::parse(&saved).with_context(|| format!("use {shown}"))? else {
+    let file_text = text::read_file(file).with_context(|| format!("read {file_name}"))?;
+    let ArchiveKey::Backup(key) = ArchiveKey::parse(&file_text).with_context(|| format!("use {file_name}"))? else {
         bail!(
-            "{shown} has the recovery key, and this needs the backup key: leave --key out, or see holdfast backup key"
+            "{file_name} has the recovery key, and this needs the backup key: leave --key out, or see holdfast backup key"
         );
     };
-    let has = key.sealing_key()?.id();
-    if let Some(needs) = archive.map(|archive| KeyId(archive.key)).filter(|needs| *needs != has) {
-        bail!("use {shown}: {}; {advice}", ArchiveError::OtherKey { needs, has });
+    let actual_id = key.sealing_key()?.id();
+    if let Some(required_id) = archive
+        .map(|archive| KeyId(archive.key))
+        .filter(|required_id| *required_id != actual_id)
+    {
+        bail!(
+            "use {file_name}: {}; {advice}",
+            ArchiveError::OtherKey {
+                needs: required_id,
+                has: actual_id
+            }
+        );
     }
     Ok(key)
 }

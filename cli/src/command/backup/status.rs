@@ -11,7 +11,7 @@ use crate::admin_client::{AdminClient, CallError};
 use crate::command::mailbox::deleted::counted;
 use crate::command::{Global, note};
 use crate::exit::NEEDS_ATTENTION;
-use crate::limits::STATUS_WITHIN;
+use crate::limits::STATUS_TIMEOUT;
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Show the location, age and errors of the backup
@@ -33,7 +33,7 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
     match &report.place {
         _ if global.json => output::json(&report)?,
         None => note(NO_BACKUP),
-        Some(place) => show(place, &report)?,
+        Some(destination) => show(destination, &report)?,
     }
     Ok(match report.place.is_some() && report.troubles.is_empty() {
         true => ExitCode::SUCCESS,
@@ -54,32 +54,32 @@ pub(in crate::command) fn warn_backup_retains_mail(global: &Global, client: &Adm
 /// Merges the reports of all nodes. Only nodes with a replica of a group know that group's log lag. A base snapshot counts as
 /// verified if any node has read it back.
 pub(super) async fn collect_reports(client: &AdminClient) -> Result<BackupReport, CallError> {
-    let answers = client.call_all(&GetBackup {}, STATUS_WITHIN).await;
+    let answers = client.call_all(&GetBackup {}, STATUS_TIMEOUT).await;
     let mut reports = answers.into_iter().filter_map(|(_, answer)| answer.ok());
-    let Some(mut all) = reports.next() else {
+    let Some(mut merged) = reports.next() else {
         return client.call_any(&GetBackup {}).await;
     };
     for other in reports {
-        for (row, same) in all.groups.iter_mut().zip(other.groups) {
-            row.behind_s = row.behind_s.max(same.behind_s);
+        for (row, other_row) in merged.groups.iter_mut().zip(other.groups) {
+            row.behind_s = row.behind_s.max(other_row.behind_s);
             if let Some((base, other)) = row
                 .base
                 .as_mut()
-                .zip(same.base)
+                .zip(other_row.base)
                 .filter(|(a, b)| a.began_ms == b.began_ms)
             {
                 base.missing_pieces = base.missing_pieces.max(other.missing_pieces);
                 base.is_unverified = base.is_unverified.into_iter().chain(other.is_unverified).min();
             }
         }
-        all.troubles.extend(other.troubles);
+        merged.troubles.extend(other.troubles);
     }
-    all.troubles.sort();
-    all.troubles.dedup();
-    Ok(all)
+    merged.troubles.sort();
+    merged.troubles.dedup();
+    Ok(merged)
 }
 
-fn show(place: &str, report: &BackupReport) -> std::io::Result<()> {
+fn show(destination: &str, report: &BackupReport) -> std::io::Result<()> {
     output::rows(&Rows {
         kind: Some("group"),
         header: &["GROUP", "BASE", "BEHIND", "NOTE"],
@@ -96,13 +96,13 @@ fn show(place: &str, report: &BackupReport) -> std::io::Result<()> {
         None => "none yet".to_owned(),
     };
     let lines = [
-        format!("place: {place}"),
+        format!("place: {destination}"),
         format!("schedule: {}", describe_schedule(report)),
         format!("latest backup of all groups: {oldest}"),
     ];
     lines.iter().try_for_each(|line| output::line(&output::escaped(line)))?;
-    let mut troubles = report.troubles.iter();
-    troubles.try_for_each(|trouble| output::line(&Tone::Bad.cell(trouble).painted()))
+    let mut problems = report.troubles.iter();
+    problems.try_for_each(|problem| output::line(&Tone::Bad.cell(problem).painted()))
 }
 
 fn cells(row: &BackupGroupRow) -> Vec<Cell> {
@@ -111,7 +111,13 @@ fn cells(row: &BackupGroupRow) -> Vec<Cell> {
         .as_ref()
         .map(|error| format!("{}: {}", error.node, error.text));
     let running = row.running.as_ref();
-    let running = running.map(|it| format!("{} writes a base: {} added", it.node, output::bytes(it.added_bytes)));
+    let running = running.map(|writer| {
+        format!(
+            "{} writes a base: {} added",
+            writer.node,
+            output::bytes(writer.added_bytes)
+        )
+    });
     let gap = row.gap.map(|gap| {
         let until = gap.until_ms.map_or_else(|| "now".to_owned(), output::time);
         format!("gap from {} until {until}", output::time(gap.after_ms))

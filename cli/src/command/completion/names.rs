@@ -7,12 +7,12 @@ use tokio::time::timeout;
 
 use crate::admin_client::AdminClient;
 use crate::command::{Cli, Global, account, alias, domain, runtime};
-use crate::limits::STATUS_WITHIN;
+use crate::limits::STATUS_TIMEOUT;
 
 /// A placeholder for the next word, used to find the argument that clap assigns that word to. No real argument contains a NUL.
-const NEXT: &str = "\0";
+const NEXT_WORD: &str = "\0";
 
-enum Kind {
+enum NameKind {
     Node,
     Shelf,
     Domain,
@@ -24,63 +24,69 @@ enum Kind {
 
 /// The names that may follow `words`. The first word is the program.
 pub(super) fn candidates(words: &[String]) -> anyhow::Result<Vec<String>> {
-    let line = words.iter().map(String::as_str).chain([NEXT]);
+    let line = words.iter().map(String::as_str).chain([NEXT_WORD]);
     let matches = Cli::command().ignore_errors(true).try_get_matches_from(line)?;
     let Some(kind) = kind(&matches) else {
         return Ok(Vec::new());
     };
     let global = Global::from_arg_matches(&matches)?;
-    runtime()?.block_on(async { timeout(STATUS_WITHIN, names(&global, kind)).await })?
+    runtime()?.block_on(async { timeout(STATUS_TIMEOUT, names(&global, kind)).await })?
 }
 
-fn kind(mut matches: &ArgMatches) -> Option<Kind> {
+fn kind(mut matches: &ArgMatches) -> Option<NameKind> {
     let mut command = Vec::new();
-    while let Some((name, below)) = matches.subcommand() {
+    while let Some((name, sub_matches)) = matches.subcommand() {
         command.push(name);
-        matches = below;
+        matches = sub_matches;
     }
-    let is_next = |id: &&str| matches.get_raw(id).into_iter().flatten().any(|value| value == NEXT);
+    let is_next = |id: &&str| {
+        matches
+            .get_raw(id)
+            .into_iter()
+            .flatten()
+            .any(|value| value == NEXT_WORD)
+    };
     let argument = matches.ids().map(clap::Id::as_str).find(is_next)?;
     Some(match (command.as_slice(), argument) {
         // A name that is being added cannot be completed.
         ([.., "add"], "address" | "domain") => return None,
-        (["account", "restore" | "erase"], "account") => Kind::Removed,
-        (_, "node" | "nodes") => Kind::Node,
-        (_, "shelf") => Kind::Shelf,
-        (_, "domain" | "alias_of" | "default_domain") => Kind::Domain,
-        (_, "account" | "address") => Kind::Account,
-        (_, "alias") => Kind::Alias,
-        (_, "targets" | "postmaster") | (["trace"], "what") => Kind::Recipient,
+        (["account", "restore" | "erase"], "account") => NameKind::Removed,
+        (_, "node" | "nodes") => NameKind::Node,
+        (_, "shelf") => NameKind::Shelf,
+        (_, "domain" | "alias_of" | "default_domain") => NameKind::Domain,
+        (_, "account" | "address") => NameKind::Account,
+        (_, "alias") => NameKind::Alias,
+        (_, "targets" | "postmaster") | (["trace"], "what") => NameKind::Recipient,
         _ => return None,
     })
 }
 
-async fn names(global: &Global, kind: Kind) -> anyhow::Result<Vec<String>> {
+async fn names(global: &Global, kind: NameKind) -> anyhow::Result<Vec<String>> {
     let config = global.cluster()?;
     let client = || AdminClient::new(config.clone());
     let accounts = async || {
         anyhow::Ok(
-            account::all(&client()?)
+            account::fetch_all(&client()?)
                 .await?
                 .into_iter()
                 .flat_map(|row| row.addresses),
         )
     };
-    let aliases = async || anyhow::Ok(alias::all(&client()?).await?.into_iter().map(|row| row.address));
+    let aliases = async || anyhow::Ok(alias::fetch_all(&client()?).await?.into_iter().map(|row| row.address));
     Ok(match kind {
-        Kind::Node => config.nodes.iter().map(|node| node.name.to_string()).collect(),
-        Kind::Shelf => config.shelf_names().collect(),
-        Kind::Domain => {
-            let rows = domain::all(&client()?).await?;
+        NameKind::Node => config.nodes.iter().map(|node| node.name.to_string()).collect(),
+        NameKind::Shelf => config.shelf_names().collect(),
+        NameKind::Domain => {
+            let rows = domain::fetch_all(&client()?).await?;
             rows.into_iter().map(|row| row.domain).collect()
         }
-        Kind::Account => accounts().await?.collect(),
-        Kind::Removed => {
-            let rows = account::removed::all(&client()?).await?;
+        NameKind::Account => accounts().await?.collect(),
+        NameKind::Removed => {
+            let rows = account::removed::fetch_all(&client()?).await?;
             rows.into_iter().flat_map(|row| row.addresses).collect()
         }
-        Kind::Alias => aliases().await?.collect(),
-        Kind::Recipient => {
+        NameKind::Alias => aliases().await?.collect(),
+        NameKind::Recipient => {
             let aliases = aliases().await?.filter(|alias| !alias.starts_with('@'));
             accounts().await?.chain(aliases).collect()
         }

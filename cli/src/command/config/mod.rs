@@ -11,7 +11,7 @@ use cluster_config::{BootstrapPlan, ClusterConfig, Inventory, PLAN_FILE, Setting
 use serde::Serialize;
 
 use super::Global;
-use crate::limits::CERTIFICATE_ENDS_SOON;
+use crate::limits::CERTIFICATE_EXPIRY_WARNING_PERIOD;
 use crate::output::{self, Tone};
 
 /// Validate the cluster file, or show the effective settings
@@ -56,7 +56,7 @@ fn check(global: &Global) -> anyhow::Result<()> {
     };
     // The file's group and replica counts apply only at bootstrap. The default replica count even changes with the number of
     // shelves.
-    let (groups, safety) = if has_changed {
+    let (groups, redundancy) = if has_changed {
         ("holdfast status shows its groups and replicas".to_owned(), Vec::new())
     } else {
         let groups = counted(config.groups as usize, "mail group", "mail groups");
@@ -66,21 +66,21 @@ fn check(global: &Global) -> anyhow::Result<()> {
             redundancy_warnings(&config, shelves),
         )
     };
-    let checked = ConfigSummary {
+    let summary = ConfigSummary {
         file: config.file.display().to_string(),
         cluster: config.name.as_str(),
         nodes: config.nodes.len(),
         shelves,
         groups: config.groups,
         replication: config.replication,
-        warnings: [safety, warnings(&config, validity_left), differences].concat(),
+        warnings: [redundancy, warnings(&config, validity_left), differences].concat(),
     };
     if global.json {
-        return output::json(&checked);
+        return output::json(&summary);
     }
     let text = format!(
         "{} {verdict}: cluster {}, {}, {}, {groups}",
-        checked.file,
+        summary.file,
         config.name,
         counted(config.nodes.len(), "node", "nodes"),
         counted(shelves, "shelf", "shelves"),
@@ -88,38 +88,40 @@ fn check(global: &Global) -> anyhow::Result<()> {
     if !global.quiet {
         output::line(&text)?;
     }
-    for line in &checked.warnings {
+    for line in &summary.warnings {
         output::line(&format!("{} {line}", Tone::Warning.paint("warning:")))?;
     }
     Ok(())
 }
 
-pub(super) fn counted(number: usize, one: &str, many: &str) -> String {
-    format!("{number} {}", if number == 1 { one } else { many })
+pub(super) fn counted(number: usize, singular: &str, plural: &str) -> String {
+    format!("{number} {}", if number == 1 { singular } else { plural })
 }
 
 /// Warns of failures that a cluster bootstrapped from this file would not survive.
 fn redundancy_warnings(config: &ClusterConfig, shelves: usize) -> Vec<String> {
     let mut lines = Vec::new();
     if config.replication == 1 {
-        let why = if shelves < 3 {
+        let reason = if shelves < 3 {
             "three replicas need three shelves, and two would survive no more than one"
         } else {
             "the file asks for one replica"
         };
-        lines.push(format!("the cluster cannot survive the loss of a shelf: {why}"));
+        lines.push(format!("the cluster cannot survive the loss of a shelf: {reason}"));
     }
     if config.replication > config.nodes.len() {
-        let some =
+        let warning =
             "the cluster survives the loss of a shelf, but may not survive that of a machine: that takes three nodes";
-        lines.push(some.to_owned());
+        lines.push(warning.to_owned());
     }
     lines
 }
 
 fn warnings(config: &ClusterConfig, validity_left: Option<Duration>) -> Vec<String> {
     let mut lines = Vec::new();
-    if let Some(validity_left) = validity_left.filter(|validity_left| *validity_left < CERTIFICATE_ENDS_SOON) {
+    if let Some(validity_left) =
+        validity_left.filter(|validity_left| *validity_left < CERTIFICATE_EXPIRY_WARNING_PERIOD)
+    {
         lines.push(format!(
             "the certificate for mail clients expires in {} days",
             validity_left.as_secs() / 86_400
@@ -149,16 +151,16 @@ fn untrusted_policy_warning(config: &ClusterConfig) -> Option<String> {
 
 /// Warns of a path or label that is valid, but probably not what its author intended.
 fn likely_typo_warning(Setting { key, value, from }: &Setting) -> Option<String> {
-    let in_part = |part: &str| match part {
+    let describe_part = |part: &str| match part {
         "~" => Some("a ~, which is not the home directory here".to_owned()),
         _ if part.trim_ascii() != part => Some("a blank before or after a name".to_owned()),
         _ => text::describe_lookalike(part),
     };
-    let odd = value
+    let suspicious = value
         .split('/')
-        .find_map(in_part)
+        .find_map(describe_part)
         .filter(|_| from.starts_with("line"))?;
-    Some(format!("{from}: {key}: {value:?} has {odd}"))
+    Some(format!("{from}: {key}: {value:?} has {suspicious}"))
 }
 
 /// Returns the differences between the file and the locally known cluster state, and whether nodes or shelves have changed since
@@ -166,9 +168,9 @@ fn likely_typo_warning(Setting { key, value, from }: &Setting) -> Option<String>
 fn differences(config: &ClusterConfig) -> anyhow::Result<(Vec<String>, bool)> {
     let mut dirs = config.nodes.iter().map(|node| &node.state_dir);
     let Some(dir) = dirs.find(|dir| dir.join(PLAN_FILE).is_file()) else {
-        let known = Inventory::load(&config.admin_dir).ok().flatten();
-        return Ok(known
-            .map(|known| (known.differences(config), !known.is_as_founded))
+        let admin_inventory = Inventory::load(&config.admin_dir).ok().flatten();
+        return Ok(admin_inventory
+            .map(|admin_inventory| (admin_inventory.differences(config), !admin_inventory.is_as_founded))
             .unwrap_or_default());
     };
     let plan = BootstrapPlan::load(dir)?;

@@ -16,7 +16,7 @@ use serde::Serialize;
 use crate::admin_client::AdminClient;
 use crate::command::{Global, note};
 use crate::demo::NODE_PROGRAM;
-use crate::limits::{self, STATUS_WITHIN};
+use crate::limits::{self, STATUS_TIMEOUT};
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Show every effective setting with its source, and every limit with what it protects
@@ -62,31 +62,31 @@ struct Difference {
 
 pub(super) fn run(global: &Global, show: &Show) -> anyhow::Result<()> {
     let config = global.cluster()?;
-    let mut shown = match &show.node {
-        Some(name) => of_node(global, &config, name)?,
-        None => of_file(global, config)?,
+    let mut report = match &show.node {
+        Some(name) => report_for_node(global, &config, name)?,
+        None => report_for_file(global, config)?,
     };
-    shown.limits.extend(limits::table().into_iter().map(LimitRow::from));
+    report.limits.extend(limits::table().into_iter().map(LimitRow::from));
     if let Some(word) = &show.word {
-        shown.retain_matching(&word.to_lowercase());
+        report.retain_matching(&word.to_lowercase());
     }
     if global.json {
-        output::json(&shown)?;
+        output::json(&report)?;
     } else {
-        print(&shown, show.word.is_none())?;
+        print(&report, show.word.is_none())?;
     }
-    for of in &shown.differences {
+    for difference in &report.differences {
         let Difference {
             node,
             key,
             in_file,
             in_node,
-        } = of;
+        } = difference;
         note(&format!(
             "{node} runs with a different {key}: {in_node:?}, the file here has {in_file:?}; copy the file there, and restart it"
         ));
     }
-    if shown.limits_from.is_none() {
+    if report.limits_from.is_none() {
         note(&format!(
             "the limits of nodes are left out: no node answers, and there is no {NODE_PROGRAM} beside this program"
         ));
@@ -94,13 +94,13 @@ pub(super) fn run(global: &Global, show: &Show) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn of_node(global: &Global, config: &ClusterConfig, name: &str) -> anyhow::Result<ConfigReport> {
+fn report_for_node(global: &Global, config: &ClusterConfig, name: &str) -> anyhow::Result<ConfigReport> {
     let Some(node) = config.node(name) else {
-        let known: Vec<&str> = config.nodes.iter().map(|node| node.name.as_str()).collect();
+        let node_names: Vec<&str> = config.nodes.iter().map(|node| node.name.as_str()).collect();
         bail!(
             "{} has no node {name}: it has {}",
             config.file.display(),
-            known.join(", ")
+            node_names.join(", ")
         );
     };
     let client = AdminClient::new(config.clone())?;
@@ -118,7 +118,7 @@ fn describe_source(answer: &NodeSettings) -> String {
     format!("node {}, version {}", answer.node, answer.version)
 }
 
-fn of_file(global: &Global, config: ClusterConfig) -> anyhow::Result<ConfigReport> {
+fn report_for_file(global: &Global, config: ClusterConfig) -> anyhow::Result<ConfigReport> {
     let mut answers = fetch_node_settings(global, &config)?;
     let differences = answers
         .iter()
@@ -146,7 +146,7 @@ fn fetch_node_settings(global: &Global, config: &ClusterConfig) -> anyhow::Resul
         return Ok(Vec::new());
     }
     let client = AdminClient::new(config.clone())?;
-    let answers = global.block_on(client.call_all(&GetConfig {}, STATUS_WITHIN))?;
+    let answers = global.block_on(client.call_all(&GetConfig {}, STATUS_TIMEOUT))?;
     Ok(answers.into_iter().filter_map(|(_, answer)| answer.ok()).collect())
 }
 
@@ -154,16 +154,16 @@ fn fetch_node_settings(global: &Global, config: &ClusterConfig) -> anyhow::Resul
 const MACHINE_LOCAL_KEYS: [&str; 6] = ["admin_dir", "state_dir", "path", "lmtp_socket", "certificate", "key"];
 
 fn differences(file: &[Setting], node: &NodeSettings) -> Vec<Difference> {
-    let last = |key: &str| key.rsplit(": ").next().unwrap_or_default().to_owned();
-    let comparable = |setting: &&Setting| !MACHINE_LOCAL_KEYS.contains(&last(&setting.key).as_str());
-    let value = |all: &[Setting], key: &str| {
-        let found = all.iter().find(|setting| setting.key == key);
+    let last_segment = |key: &str| key.rsplit(": ").next().unwrap_or_default().to_owned();
+    let comparable = |setting: &&Setting| !MACHINE_LOCAL_KEYS.contains(&last_segment(&setting.key).as_str());
+    let value = |settings: &[Setting], key: &str| {
+        let found = settings.iter().find(|setting| setting.key == key);
         found.map(|setting| setting.value.clone()).unwrap_or_default()
     };
     let node_only = node
         .settings
         .iter()
-        .filter(|of| file.iter().all(|other| other.key != of.key));
+        .filter(|node_setting| file.iter().all(|other| other.key != node_setting.key));
     let keys = file.iter().chain(node_only).filter(comparable);
     let difference = |key: &String| {
         let (in_file, in_node) = (value(file, key), value(&node.settings, key));
@@ -188,18 +188,18 @@ fn limits_from_node_binary() -> anyhow::Result<Option<(String, Vec<LimitRow>)>> 
 }
 
 fn limits_of(program: &Path) -> anyhow::Result<(String, Vec<LimitRow>)> {
-    let shown = program.display();
+    let program_name = program.display();
     let output = Command::new(program).arg("--limits").output();
-    let output = output.with_context(|| format!("run {shown}"))?;
+    let output = output.with_context(|| format!("run {program_name}"))?;
     if !output.status.success() {
         bail!(
-            "{shown} --limits failed: is it the same version as this program? {}",
+            "{program_name} --limits failed: is it the same version as this program? {}",
             String::from_utf8_lossy(&output.stderr)
         );
     }
-    let limits =
-        serde_json::from_slice(&output.stdout).with_context(|| format!("parse the output of {shown} --limits"))?;
-    Ok((shown.to_string(), limits))
+    let limits = serde_json::from_slice(&output.stdout)
+        .with_context(|| format!("parse the output of {program_name} --limits"))?;
+    Ok((program_name.to_string(), limits))
 }
 
 impl ConfigReport {
@@ -212,26 +212,30 @@ impl ConfigReport {
     }
 }
 
-fn print(shown: &ConfigReport, is_unfiltered: bool) -> std::io::Result<()> {
-    let setting = |of: &Setting| -> Vec<Cell> {
-        let tone = if of.from.starts_with("line") {
+fn print(report: &ConfigReport, is_unfiltered: bool) -> std::io::Result<()> {
+    let setting = |entry: &Setting| -> Vec<Cell> {
+        let tone = if entry.from.starts_with("line") {
             Tone::Good
         } else {
             Tone::Faint
         };
-        vec![of.key.as_str().into(), of.value.as_str().into(), tone.cell(&of.from)]
+        vec![
+            entry.key.as_str().into(),
+            entry.value.as_str().into(),
+            tone.cell(&entry.from),
+        ]
     };
     if output::is_terminal() {
-        output::line(&format!("settings of {}\n", shown.of))?;
+        output::line(&format!("settings of {}\n", report.of))?;
     }
     output::rows(&Rows {
         kind: Some("setting"),
         header: &["SETTING", "VALUE", "FROM"],
-        rows: &shown.settings.iter().map(setting).collect::<Vec<_>>(),
+        rows: &report.settings.iter().map(setting).collect::<Vec<_>>(),
         empty_text: "no setting has that in its name",
     })?;
     output::gap()?;
-    if let Some(from) = shown.limits_from.as_ref().filter(|_| output::is_terminal()) {
+    if let Some(from) = report.limits_from.as_ref().filter(|_| output::is_terminal()) {
         output::line(&format!("limits as reported by {from}\n"))?;
     }
     let limit = if output::is_terminal() {
@@ -242,7 +246,7 @@ fn print(shown: &ConfigReport, is_unfiltered: bool) -> std::io::Result<()> {
     output::rows(&Rows {
         kind: Some("limit"),
         header: &["PART", "LIMIT", "VALUE", "PROTECTS"],
-        rows: &shown.limits.iter().map(limit).collect::<Vec<_>>(),
+        rows: &report.limits.iter().map(limit).collect::<Vec<_>>(),
         empty_text: if is_unfiltered {
             "no limit is known"
         } else {
@@ -251,31 +255,37 @@ fn print(shown: &ConfigReport, is_unfiltered: bool) -> std::io::Result<()> {
     })
 }
 
-fn exact_cells(of: &LimitRow) -> Vec<Cell> {
-    let fields = [&of.part, &of.name, &of.value.to_string(), &of.unit, &of.protects];
+fn exact_cells(limit: &LimitRow) -> Vec<Cell> {
+    let fields = [
+        &limit.part,
+        &limit.name,
+        &limit.value.to_string(),
+        &limit.unit,
+        &limit.protects,
+    ];
     fields.map(|field| field.as_str().into()).into()
 }
 
-fn readable_cells(of: &LimitRow) -> Vec<Cell> {
-    let value = match of.unit.as_str() {
-        "bytes" => output::bytes(of.value),
-        "ms" => time(of.value),
-        "count" => of.value.to_string(),
-        unit => format!("{} {unit}", of.value),
+fn readable_cells(limit: &LimitRow) -> Vec<Cell> {
+    let value = match limit.unit.as_str() {
+        "bytes" => output::bytes(limit.value),
+        "ms" => format_duration(limit.value),
+        "count" => limit.value.to_string(),
+        unit => format!("{} {unit}", limit.value),
     };
     vec![
-        of.part.as_str().into(),
-        of.name.as_str().into(),
+        limit.part.as_str().into(),
+        limit.name.as_str().into(),
         value.into(),
-        of.protects.as_str().into(),
+        limit.protects.as_str().into(),
     ]
 }
 
 /// Formats a duration in the largest unit that is exact.
-fn time(ms: u64) -> String {
+fn format_duration(ms: u64) -> String {
     let units = [(86_400_000, "d"), (3_600_000, "h"), (60_000, "min"), (1_000, "s")];
-    let whole = units.iter().find(|(unit, _)| ms >= *unit && ms.is_multiple_of(*unit));
-    whole.map_or_else(|| format!("{ms} ms"), |(unit, name)| format!("{} {name}", ms / unit))
+    let exact_unit = units.iter().find(|(unit, _)| ms >= *unit && ms.is_multiple_of(*unit));
+    exact_unit.map_or_else(|| format!("{ms} ms"), |(unit, name)| format!("{} {name}", ms / unit))
 }
 
 #[cfg(test)]
@@ -313,7 +323,7 @@ mod tests {
 
     #[test]
     fn durations_are_formatted_in_the_largest_exact_unit() {
-        let shown = [120, 1_000, 1_500, 600_000, 7_200_000, 5_184_000_000].map(time);
-        assert_eq!(shown, ["120 ms", "1 s", "1500 ms", "10 min", "2 h", "60 d"]);
+        let formatted = [120, 1_000, 1_500, 600_000, 7_200_000, 5_184_000_000].map(format_duration);
+        assert_eq!(formatted, ["120 ms", "1 s", "1500 ms", "10 min", "2 h", "60 d"]);
     }
 }

@@ -13,10 +13,10 @@ use crate::command::Global;
 #[command(group = ArgGroup::new("goal").required(true).multiple(true))]
 pub(in crate::command) struct Resize {
     /// Replicas of each mail group. The directory gets at least as many voters, unless you give --directory
-    #[arg(long, value_name = "N", group = "goal", value_parser = voters())]
+    #[arg(long, value_name = "N", group = "goal", value_parser = voter_count_parser())]
     replicas: Option<usize>,
     /// Voters of the directory
-    #[arg(long, value_name = "N", group = "goal", value_parser = voters())]
+    #[arg(long, value_name = "N", group = "goal", value_parser = voter_count_parser())]
     directory: Option<usize>,
     /// The total number of mail groups. New accounts go to the new groups; no group can be removed
     #[arg(long, value_name = "N", group = "goal")]
@@ -26,7 +26,7 @@ pub(in crate::command) struct Resize {
     accept_risk: bool,
 }
 
-fn voters() -> impl TypedValueParser<Value = usize> {
+fn voter_count_parser() -> impl TypedValueParser<Value = usize> {
     PossibleValuesParser::new(["1", "3", "5"]).try_map(|number| number.parse::<usize>())
 }
 
@@ -47,12 +47,12 @@ pub(super) fn run(global: &Global, resize: &Resize) -> anyhow::Result<ExitCode> 
     };
     let client = AdminClient::new(global.cluster()?)?;
     let goal = global.block_on(client.call_any(&call))??;
-    let numbers = [
+    let targets = [
         ("mail groups", goal.groups),
         ("replicas of each mail group", goal.replicas),
         ("voters of the directory", goal.directory),
     ];
-    let lines = numbers
+    let lines = targets
         .iter()
         .filter_map(|(what, number)| Some(format!("{what}: {}\n", (*number)?)));
     let text =

@@ -18,7 +18,7 @@ use serde_json::json;
 use crate::admin_client::AdminClient;
 use crate::command::{Global, backup, block_on, moment, note};
 use crate::exit::NEEDS_ATTENTION;
-use crate::limits::{DELETED_SHOWN, FOLDERS_NAMED_MAX};
+use crate::limits::{DELETED_ROWS_DEFAULT, LISTED_FOLDERS_MAX};
 use crate::output::{self, Cell, Rows};
 
 #[derive(Args)]
@@ -69,13 +69,13 @@ struct Selection {
 /// Requires a filter or `--all`, so that a change never affects all mail by default.
 fn filter_required_group() -> ArgGroup {
     ArgGroup::new("named")
-        .args(CONDITIONS)
+        .args(FILTER_ARG_IDS)
         .arg("all")
         .multiple(true)
         .required(true)
 }
 
-const CONDITIONS: [&str; 5] = ["folder", "since", "before", "from", "subject"];
+const FILTER_ARG_IDS: [&str; 5] = ["folder", "since", "before", "from", "subject"];
 
 /// Show the deleted mail that undelete would restore, by folder, with the latest messages
 #[derive(Args)]
@@ -87,7 +87,7 @@ pub(in crate::command) struct Deleted {
     #[command(flatten)]
     selection: Selection,
     /// How many of the latest messages to show; the folder totals always include all
-    #[arg(long, value_name = "NUMBER", default_value_t = DELETED_SHOWN,
+    #[arg(long, value_name = "NUMBER", default_value_t = DELETED_ROWS_DEFAULT,
           value_parser = RangedU64ValueParser::<usize>::new().range(0..=DELETED_ROWS_MAX as u64))]
     limit: usize,
 }
@@ -109,7 +109,7 @@ pub(in crate::command) struct Undelete {
     #[command(flatten)]
     selection: Selection,
     /// All deleted mail of the account
-    #[arg(long, conflicts_with_all = CONDITIONS)]
+    #[arg(long, conflicts_with_all = FILTER_ARG_IDS)]
     all: bool,
     /// Restore even beyond the quota; the account then refuses new mail until it is below its quota
     #[arg(long)]
@@ -130,7 +130,7 @@ pub(in crate::command) struct Forget {
     #[command(flatten)]
     which: FilterArgs,
     /// All deleted mail of the account
-    #[arg(long, conflicts_with_all = CONDITIONS)]
+    #[arg(long, conflicts_with_all = FILTER_ARG_IDS)]
     all: bool,
     /// Do not ask for confirmation; implied without a terminal
     #[arg(long)]
@@ -189,12 +189,12 @@ pub(super) fn list(global: &Global, client: &AdminClient, arguments: &Deleted) -
         show_messages(&report.latest)?;
     }
     if !report.latest.is_empty() && report.messages > report.latest.len() as u64 {
-        let (shown, all) = (report.latest.len(), report.messages);
+        let (shown, total) = (report.latest.len(), report.messages);
         note(&format!(
-            "these are the latest {shown} of {all} messages: --limit shows more"
+            "these are the latest {shown} of {total} messages: --limit shows more"
         ));
     }
-    note_left_out(&report.left_out);
+    note_excluded_mail(&report.left_out);
     Ok(())
 }
 
@@ -238,14 +238,14 @@ fn show_messages(messages: &[DeletedRow]) -> std::io::Result<()> {
     })
 }
 
-fn note_left_out(left_out: &ExcludedMail) {
-    if let Some(folders) = describe_existing_copies(&left_out.still_there) {
+fn note_excluded_mail(excluded: &ExcludedMail) {
+    if let Some(folders) = describe_existing_copies(&excluded.still_there) {
         note(&format!("left out, since the account still has them: {folders}"));
     }
-    if left_out.drafts > 0 {
+    if excluded.drafts > 0 {
         note(&format!(
             "left out without --drafts: {}",
-            counted(left_out.drafts, "draft")
+            counted(excluded.drafts, "draft")
         ));
     }
 }
@@ -256,16 +256,16 @@ pub(in crate::command) fn describe_existing_copies(folders: &[RemainingCopiesRow
     (!folders.is_empty()).then(|| format_truncated_list(rows))
 }
 
-pub(in crate::command) fn counted(count: u64, what: &str) -> String {
-    format!("{count} {what}{}", if count == 1 { "" } else { "s" })
+pub(in crate::command) fn counted(count: u64, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
 /// Lists the first few of these user-written texts, escaped for a terminal.
 fn format_truncated_list(texts: impl ExactSizeIterator<Item = String>) -> String {
-    let others = texts.len().saturating_sub(FOLDERS_NAMED_MAX);
-    let mut named: Vec<_> = texts.take(FOLDERS_NAMED_MAX).collect();
-    named.extend((others > 0).then(|| format!("and {others} more")));
-    output::escaped(&named.join(", "))
+    let omitted = texts.len().saturating_sub(LISTED_FOLDERS_MAX);
+    let mut listed: Vec<_> = texts.take(LISTED_FOLDERS_MAX).collect();
+    listed.extend((omitted > 0).then(|| format!("and {omitted} more")));
+    output::escaped(&listed.join(", "))
 }
 
 pub(super) fn undelete(global: &Global, client: &AdminClient, arguments: &Undelete) -> anyhow::Result<ExitCode> {
@@ -275,15 +275,15 @@ pub(super) fn undelete(global: &Global, client: &AdminClient, arguments: &Undele
         filter: arguments.selection.filter()?,
         over_quota: arguments.over_quota,
     };
-    let changed = call_until_done(global, client, &call)?;
-    note_left_out(&changed.left_out);
+    let outcome = call_until_done(global, client, &call)?;
+    note_excluded_mail(&outcome.left_out);
     let text = format!(
         "{address} has {} ({}) back in {}",
-        counted(changed.messages, "message"),
-        output::bytes(changed.bytes),
-        format_truncated_list(changed.folders.iter().cloned())
+        counted(outcome.messages, "message"),
+        output::bytes(outcome.bytes),
+        format_truncated_list(outcome.folders.iter().cloned())
     );
-    finish(global, address, "undeleted", &text, &changed)
+    report_outcome(global, address, "undeleted", &text, &outcome)
 }
 
 pub(super) fn forget(global: &Global, client: &AdminClient, arguments: &Forget) -> anyhow::Result<ExitCode> {
@@ -293,24 +293,24 @@ pub(super) fn forget(global: &Global, client: &AdminClient, arguments: &Forget) 
         filter: arguments.which.filter()?,
     };
     if !arguments.yes && stdin().is_terminal() && stderr().is_terminal() {
-        let which = if arguments.all { "all" } else { "this" };
-        anstream::eprint!("Drop {which} deleted mail of {address}? This cannot be undone. [y/N] ");
+        let scope = if arguments.all { "all" } else { "this" };
+        anstream::eprint!("Drop {scope} deleted mail of {address}? This cannot be undone. [y/N] ");
         let answer = text::read_line(stdin().lock())?.to_lowercase();
         ensure!(matches!(answer.trim(), "y" | "yes"), "nothing was dropped");
     }
-    let changed = call_until_done(global, client, &call)?;
-    if let Some(folders) = describe_existing_copies(&changed.left_out.still_there) {
+    let outcome = call_until_done(global, client, &call)?;
+    if let Some(folders) = describe_existing_copies(&outcome.left_out.still_there) {
         note(&format!("the account still has copies that are not deleted: {folders}"));
     }
-    if changed.messages > 0 {
+    if outcome.messages > 0 {
         backup::warn_backup_retains_mail(global, client);
     }
     let text = format!(
         "permanently dropped {} ({}) of {address}",
-        counted(changed.messages, "deleted message"),
-        output::bytes(changed.bytes)
+        counted(outcome.messages, "deleted message"),
+        output::bytes(outcome.bytes)
     );
-    finish(global, address, "forgotten", &text, &changed)
+    report_outcome(global, address, "forgotten", &text, &outcome)
 }
 
 /// Repeats a call until its work is complete, and sums the replies.
@@ -321,47 +321,47 @@ fn call_until_done<C: Call<Reply = DeletedMailOutcome>>(
 ) -> anyhow::Result<DeletedMailOutcome> {
     let progress = global.progress();
     block_on(&progress, async {
-        let mut all = client.call_any(call).await?;
-        let mut folders = BTreeSet::from_iter(std::mem::take(&mut all.folders));
-        while all.more {
-            progress.set_message(format!("{} so far", counted(all.messages, "message")));
+        let mut total = client.call_any(call).await?;
+        let mut folders = BTreeSet::from_iter(std::mem::take(&mut total.folders));
+        while total.more {
+            progress.set_message(format!("{} so far", counted(total.messages, "message")));
             match client.call_any(call).await {
-                Ok(next) => {
-                    (all.messages, all.bytes) = (all.messages + next.messages, all.bytes + next.bytes);
-                    (all.more, all.trouble) = (next.more, next.trouble);
-                    folders.extend(next.folders);
+                Ok(reply) => {
+                    (total.messages, total.bytes) = (total.messages + reply.messages, total.bytes + reply.bytes);
+                    (total.more, total.trouble) = (reply.more, reply.trouble);
+                    folders.extend(reply.folders);
                 }
                 Err(error) if error.is_uncertain() => return Err(error.into()),
-                Err(error) => (all.more, all.trouble) = (false, Some(error.to_string())),
+                Err(error) => (total.more, total.trouble) = (false, Some(error.to_string())),
             }
         }
-        all.folders = folders.into_iter().collect();
-        Ok(all)
+        total.folders = folders.into_iter().collect();
+        Ok(total)
     })?
 }
 
-fn finish(
+fn report_outcome(
     global: &Global,
-    what: &str,
+    address: &str,
     done: &str,
     text: &str,
-    changed: &DeletedMailOutcome,
+    outcome: &DeletedMailOutcome,
 ) -> anyhow::Result<ExitCode> {
-    if changed.folders.is_empty() {
-        bail!("no deleted mail matches, and nothing changed: holdfast mailbox deleted {what} shows what is kept");
+    if outcome.folders.is_empty() {
+        bail!("no deleted mail matches, and nothing changed: holdfast mailbox deleted {address} shows what is kept");
     }
     let value = json!({
-        "what": what,
+        "what": address,
         "done": done,
-        "messages": changed.messages,
-        "bytes": changed.bytes,
-        "folders": changed.folders,
-        "drafts": changed.left_out.drafts,
-        "still_there": changed.left_out.still_there,
-        "trouble": changed.trouble,
+        "messages": outcome.messages,
+        "bytes": outcome.bytes,
+        "folders": outcome.folders,
+        "drafts": outcome.left_out.drafts,
+        "still_there": outcome.left_out.still_there,
+        "trouble": outcome.trouble,
     });
     global.report_done(text, &value)?;
-    let Some(problem) = &changed.trouble else {
+    let Some(problem) = &outcome.trouble else {
         return Ok(ExitCode::SUCCESS);
     };
     note(&format!(

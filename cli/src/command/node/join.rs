@@ -48,50 +48,50 @@ struct Joined<'a> {
     next: String,
 }
 
-pub(super) fn add(global: &Global, new: &Add) -> anyhow::Result<()> {
-    join(global, new, false, false)
+pub(super) fn add(global: &Global, args: &Add) -> anyhow::Result<()> {
+    join(global, args, false, false)
 }
 
 pub(super) fn replace(global: &Global, replace: &Replace) -> anyhow::Result<()> {
     join(global, &replace.new, true, replace.accept_risk)
 }
 
-fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow::Result<()> {
-    let (config, name) = (global.cluster()?, new.node.as_str());
+fn join(global: &Global, args: &Add, replace: bool, accept_risk: bool) -> anyhow::Result<()> {
+    let (config, name) = (global.cluster()?, args.node.as_str());
     let node = config.node(name).with_context(|| {
         format!(
             "{}; write a [[node]] table for it first",
             unknown_node_message(&config, name)
         )
     })?;
-    let dir = match &new.out {
+    let dir = match &args.out {
         Some(out) => std::path::absolute(out)?,
-        None if new.here => node.state_dir.clone(),
+        None if args.here => node.state_dir.clone(),
         None => config.file.with_file_name("bundles").join(name),
     };
     let mut client = AdminClient::new(config.clone())?;
     let inventory = call_other_nodes(global, &client, name, &GetInventory { is_fresh: true })?;
-    let present = inventory.node(name).map(|entry| entry.id);
+    let existing_id = inventory.node(name).map(|entry| entry.id);
     ensure!(
-        !replace || present.is_some() || inventory.removed_node(name).is_some(),
+        !replace || existing_id.is_some() || inventory.removed_node(name).is_some(),
         "the cluster has no node {name} to replace: holdfast node add {name} adds it"
     );
     let joining = JoiningNode { node, dir: &dir };
     let prepared = joining
         .prepared_entry(&inventory)
-        .filter(|entry| Some(entry.id) != present || !joining.was_used());
-    if let Some(id) = present.filter(|_| !replace && prepared.is_none()) {
-        let next = format!(
+        .filter(|entry| Some(entry.id) != existing_id || !joining.was_used());
+    if let Some(id) = existing_id.filter(|_| !replace && prepared.is_none()) {
+        let instructions = format!(
             "for a new machine of that name, or if its files were lost before it ran, use holdfast node replace {name}"
         );
-        let text = format!("node {name} is in the cluster already\n{next}");
+        let text = format!("node {name} is in the cluster already\n{instructions}");
         return global.report_done(
             &text,
             &Joined {
                 node: name,
                 id: id.to_string(),
                 state_dir: None,
-                next,
+                next: instructions,
             },
         );
     }
@@ -111,17 +111,17 @@ fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow:
         let ca_data = AuthorityData::find(global, &config, None)?;
         joining.write(&call.node, &config, (&ca_data.plan, &inventory), &ca_data.authority()?)?;
     }
-    let registered = call_other_nodes(global, &client, name, &call);
+    let registration = call_other_nodes(global, &client, name, &call);
     update_inventory(
         &mut client,
-        &registered.with_context(|| {
+        &registration.with_context(|| {
             format!(
                 "{} is ready, and repeating the command resumes from there",
                 dir.display()
             )
         })?,
     );
-    let done = match present {
+    let outcome = match existing_id {
         Some(id) if id == call.node.id && !replace => "was already registered with these files",
         Some(id) if id == call.node.id => {
             "was already registered with these files; to replace that node, delete them first"
@@ -129,15 +129,15 @@ fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow:
         Some(_) => "is replaced: the old machine is locked out, and its replicas are rebuilt",
         None => "is added",
     };
-    let next = next_steps(&config, node, &dir);
-    let text = format!("node {name} {done}\n{next}");
+    let instructions = next_steps(&config, node, &dir);
+    let text = format!("node {name} {outcome}\n{instructions}");
     global.report_done(
         &text,
         &Joined {
             node: name,
             id: call.node.id.to_string(),
             state_dir: Some(dir.display().to_string()),
-            next,
+            next: instructions,
         },
     )
 }

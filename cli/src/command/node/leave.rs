@@ -9,7 +9,7 @@ use crate::admin_client::AdminClient;
 use crate::command::machines::{abandoned_replicas_note, call_other_nodes, update_inventory};
 use crate::command::{Changed, Global, note};
 use crate::exit::NEEDS_ATTENTION;
-use crate::limits::ANSWER_WITHIN;
+use crate::limits::REPLY_TIMEOUT;
 
 #[derive(Args)]
 pub(in crate::command) struct Drain {
@@ -35,9 +35,9 @@ pub(in crate::command) struct Remove {
 }
 
 pub(super) fn drain(global: &Global, drain: &Drain) -> anyhow::Result<()> {
-    let (client, what) = (AdminClient::new(global.cluster()?)?, &drain.node);
+    let (client, node_name) = (AdminClient::new(global.cluster()?)?, &drain.node);
     let call = DrainNode {
-        node: what.clone(),
+        node: node_name.clone(),
         drained: !drain.cancel,
         accept_risk: drain.accept_risk,
     };
@@ -46,54 +46,56 @@ pub(super) fn drain(global: &Global, drain: &Drain) -> anyhow::Result<()> {
         _ if drain.cancel => ("in use again", "it accepts replicas again".to_owned()),
         0 => (
             "drained",
-            format!("it is empty; holdfast node remove {what} removes it"),
+            format!("it is empty; holdfast node remove {node_name} removes it"),
         ),
         _ => (
             "being drained",
             format!("its replicas move to other nodes, {copies} left; repeat this to see when it is empty"),
         ),
     };
-    global.report_done(&format!("{what}: {detail}"), &Changed { what, done })
+    global.report_done(&format!("{node_name}: {detail}"), &Changed { what: node_name, done })
 }
 
-pub(super) fn remove(global: &Global, old: &Remove) -> anyhow::Result<()> {
-    let (what, done) = (&old.node, "removed");
-    let (_, removal) = send_removal(global, old, false)?;
+pub(super) fn remove(global: &Global, args: &Remove) -> anyhow::Result<()> {
+    let (node_name, done) = (&args.node, "removed");
+    let (_, removal) = send_removal(global, args, false)?;
     let text = format!(
-        "node {what} is removed, and stops when it is notified; take it out of DNS, and wipe its disks{}",
+        "node {node_name} is removed, and stops when it is notified; take it out of DNS, and wipe its disks{}",
         abandoned_replicas_note(&removal)
     );
-    global.report_done(&text, &Changed { what, done })
+    global.report_done(&text, &Changed { what: node_name, done })
 }
 
-pub(super) fn refuse(global: &Global, old: &Remove) -> anyhow::Result<ExitCode> {
-    let (what, done) = (&old.node, "refused");
-    let (client, removal) = send_removal(global, old, true)?;
+pub(super) fn refuse(global: &Global, args: &Remove) -> anyhow::Result<ExitCode> {
+    let (node_name, done) = (&args.node, "refused");
+    let (client, removal) = send_removal(global, args, true)?;
     let mut status = ExitCode::SUCCESS;
-    for (node, answer) in global.block_on(client.call_all(&GetInventory { is_fresh: true }, ANSWER_WITHIN))? {
+    for (node, answer) in global.block_on(client.call_all(&GetInventory { is_fresh: true }, REPLY_TIMEOUT))? {
         if let Err(error) = answer {
             note(&format!(
-                "{} has not confirmed it, and may still accept the key of {what}; repeat this when it is healthy. Its error: {error}",
+                "{} has not confirmed it, and may still accept the key of {node_name}; repeat this when it is healthy. Its error: {error}",
                 node.name
             ));
             status = NEEDS_ATTENTION.into();
         }
     }
     let text = format!(
-        "node {what} is refused; it also had the key for mail clients, mail and password hashes: replace that key{}",
+        "node {node_name} is refused; it also had the key for mail clients, mail and password hashes: replace that key{}",
         abandoned_replicas_note(&removal)
     );
-    global.report_done(&text, &Changed { what, done }).map(|()| status)
+    global
+        .report_done(&text, &Changed { what: node_name, done })
+        .map(|()| status)
 }
 
-fn send_removal(global: &Global, old: &Remove, refuse: bool) -> anyhow::Result<(AdminClient, Removal)> {
+fn send_removal(global: &Global, args: &Remove, refuse: bool) -> anyhow::Result<(AdminClient, Removal)> {
     let mut client = AdminClient::new(global.cluster()?)?;
     let call = RemoveNode {
-        node: old.node.clone(),
+        node: args.node.clone(),
         refuse,
-        accept_risk: old.accept_risk,
+        accept_risk: args.accept_risk,
     };
-    let removal = call_other_nodes(global, &client, &old.node, &call)?;
+    let removal = call_other_nodes(global, &client, &args.node, &call)?;
     update_inventory(&mut client, &removal.inventory);
     Ok((client, removal))
 }

@@ -15,7 +15,7 @@ use crate::admin_client::AdminClient;
 use crate::command::machines::find_node;
 use crate::command::{Global, block_on, note, shelf, status, upgrade};
 use crate::exit::NEEDS_ATTENTION;
-use crate::limits::{LOOK_EVERY, RESTARTED_WITHIN};
+use crate::limits::{POLL_INTERVAL, RESTART_TIMEOUT};
 use crate::output;
 use crate::progress::Progress;
 
@@ -62,9 +62,9 @@ struct RestartAborted {
 impl RestartAborted {
     /// A failure before the node was asked to restart.
     fn before_restart(error: anyhow::Error) -> Self {
-        let is_missed = false;
+        let is_unrecovered = false;
         Self {
-            is_node_unrecovered: is_missed,
+            is_node_unrecovered: is_unrecovered,
             error,
         }
     }
@@ -73,40 +73,40 @@ impl RestartAborted {
 pub(super) fn run(global: &Global, restart: &Restart) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
     let config = client.config();
-    let named = restart.nodes.iter().map(|name| find_node(&client, name));
+    let named_nodes = restart.nodes.iter().map(|name| find_node(&client, name));
     let nodes: Vec<&NodeConfig> = match restart.all {
         true => config.nodes.iter().collect(),
-        false => named.collect::<anyhow::Result<_>>()?,
+        false => named_nodes.collect::<anyhow::Result<_>>()?,
     };
     let progress = global.progress();
     let mut restarted = Vec::new();
-    let stopped = block_on(&progress, async {
+    let outcome = block_on(&progress, async {
         for node in &nodes {
-            let one = restart_one(&client, &progress, node, restart.accept_risk).await?;
+            let report = restart_one(&client, &progress, node, restart.accept_risk).await?;
             if !global.json && !global.quiet {
-                let shown = progress.suspend(|| output::line(&one.line()));
-                shown.map_err(|error| RestartAborted::before_restart(error.into()))?;
+                let print_result = progress.suspend(|| output::line(&report.line()));
+                print_result.map_err(|error| RestartAborted::before_restart(error.into()))?;
             }
-            restarted.push(one);
+            restarted.push(report);
         }
         Ok(())
     })?;
     drop(progress);
-    let left: Vec<&str> = nodes
+    let untouched: Vec<&str> = nodes
         .iter()
         .skip(restarted.len() + 1)
         .map(|node| node.name.as_str())
         .collect();
     if let Err(RestartAborted {
-        is_node_unrecovered: is_missed,
+        is_node_unrecovered: is_unrecovered,
         error,
-    }) = stopped
+    }) = outcome
     {
-        let error = match left[..] {
+        let error = match untouched[..] {
             [] => error,
-            _ => anyhow!("{error:#}; {}", describe_untouched_nodes(&left)),
+            _ => anyhow!("{error:#}; {}", describe_untouched_nodes(&untouched)),
         };
-        if restarted.is_empty() && !is_missed {
+        if restarted.is_empty() && !is_unrecovered {
             return Err(error);
         }
         note(&format!("{error:#}"));
@@ -136,10 +136,10 @@ async fn restart_one(
     accept_risk: bool,
 ) -> Result<Restarted, RestartAborted> {
     let name = node.name.as_str();
-    let old_pid = wait_until_sparable(client, progress, name, accept_risk)
+    let old_pid = wait_until_safe_to_stop(client, progress, name, accept_risk)
         .await
         .map_err(RestartAborted::before_restart)?;
-    let began = Instant::now();
+    let started_at = Instant::now();
     progress.set_message(format!("restarting {name}"));
     match client.call(node, &RestartNode {}).await {
         // The node may have stopped before it could answer.
@@ -148,20 +148,20 @@ async fn restart_one(
     }
     let mut reported = BTreeSet::new();
     loop {
-        let cluster = status::gather(client).await;
-        let took = began.elapsed();
+        let cluster = status::fetch_status(client).await;
+        let elapsed = started_at.elapsed();
         match restart_state(&cluster, name, old_pid) {
             RestartState::Serving(version) => {
                 return Ok(Restarted {
                     node: name.to_owned(),
                     version,
-                    took_s: took.as_secs(),
+                    took_s: elapsed.as_secs(),
                 });
             }
-            found if took >= RESTARTED_WITHIN => {
-                let (is_missed, error) = (true, anyhow!(found.timeout_message(name)));
+            state if elapsed >= RESTART_TIMEOUT => {
+                let (is_unrecovered, error) = (true, anyhow!(state.timeout_message(name)));
                 return Err(RestartAborted {
-                    is_node_unrecovered: is_missed,
+                    is_node_unrecovered: is_unrecovered,
                     error,
                 });
             }
@@ -171,26 +171,26 @@ async fn restart_one(
             }
         }
         note_probations(&cluster, progress, &mut reported);
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     }
 }
 
 /// Waits until the cluster can tolerate the loss of the node. Returns the node's current process id.
-async fn wait_until_sparable(
+async fn wait_until_safe_to_stop(
     client: &AdminClient,
     progress: &Progress,
     name: &str,
     accept_risk: bool,
 ) -> anyhow::Result<u32> {
-    let (began, mut reported) = (Instant::now(), BTreeSet::new());
+    let (started_at, mut reported) = (Instant::now(), BTreeSet::new());
     loop {
-        let cluster = status::gather(client).await;
-        match readiness(&cluster, name, began.elapsed(), accept_risk)? {
+        let cluster = status::fetch_status(client).await;
+        match readiness(&cluster, name, started_at.elapsed(), accept_risk)? {
             Some(pid) => return Ok(pid),
             None => progress.set_message(format!("waiting until {name} can be spared: holdfast status")),
         }
         note_probations(&cluster, progress, &mut reported);
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -223,7 +223,7 @@ fn readiness(cluster: &ClusterStatus, name: &str, waited: Duration, accept_risk:
             "{name} was not restarted: some groups have no majority without it, so their accounts would have to wait. To \
              restart it anyway, add --accept-risk"
         ),
-        None if waited < RESTARTED_WITHIN => Ok(None),
+        None if waited < RESTART_TIMEOUT => Ok(None),
         None => bail!("{name} was not restarted: first fix what holdfast status reports"),
     }
 }
@@ -320,16 +320,16 @@ mod tests {
         ClusterStatus::from_reports(answers.collect(), 0)
     }
 
-    const AT_ONCE: Duration = Duration::ZERO;
+    const NO_WAIT: Duration = Duration::ZERO;
 
     #[test]
     fn node_restarts_only_if_all_groups_keep_a_majority() {
-        let all = cluster([Some(7), Some(8), Some(9)]);
-        assert_eq!(readiness(&all, "n2", AT_ONCE, false).unwrap(), Some(8));
+        let all_running = cluster([Some(7), Some(8), Some(9)]);
+        assert_eq!(readiness(&all_running, "n2", NO_WAIT, false).unwrap(), Some(8));
         let without_n3 = cluster([Some(7), Some(8), None]);
-        assert_eq!(readiness(&without_n3, "n2", AT_ONCE, false).unwrap(), None);
-        assert_eq!(readiness(&without_n3, "n3", AT_ONCE, false).unwrap(), None);
-        let error = readiness(&without_n3, "n2", RESTARTED_WITHIN, false)
+        assert_eq!(readiness(&without_n3, "n2", NO_WAIT, false).unwrap(), None);
+        assert_eq!(readiness(&without_n3, "n3", NO_WAIT, false).unwrap(), None);
+        let error = readiness(&without_n3, "n2", RESTART_TIMEOUT, false)
             .unwrap_err()
             .to_string();
         assert!(error.starts_with("n2 was not restarted: first fix"), "{error}");
@@ -337,20 +337,20 @@ mod tests {
 
     #[test]
     fn restart_of_a_node_needed_for_majority_requires_accept_risk() {
-        let mut all = cluster([Some(7), Some(8), Some(9)]);
-        all.survival.service.nodes_not.push("n2".to_owned());
-        let error = readiness(&all, "n2", AT_ONCE, false).unwrap_err().to_string();
+        let mut all_running = cluster([Some(7), Some(8), Some(9)]);
+        all_running.survival.service.nodes_not.push("n2".to_owned());
+        let error = readiness(&all_running, "n2", NO_WAIT, false).unwrap_err().to_string();
         assert!(error.ends_with("add --accept-risk"), "{error}");
-        assert_eq!(readiness(&all, "n2", AT_ONCE, true).unwrap(), Some(8));
+        assert_eq!(readiness(&all_running, "n2", NO_WAIT, true).unwrap(), Some(8));
         let without_n3 = cluster([Some(7), Some(8), None]);
-        assert_eq!(readiness(&without_n3, "n2", AT_ONCE, true).unwrap(), None);
+        assert_eq!(readiness(&without_n3, "n2", NO_WAIT, true).unwrap(), None);
     }
 
     #[test]
     fn rolling_restart_is_refused_for_nodes_that_predate_levels() {
         let mut old = cluster([Some(7), Some(8), Some(9)]);
         old.nodes[2].knows = None;
-        let error = readiness(&old, "n1", AT_ONCE, false).unwrap_err().to_string();
+        let error = readiness(&old, "n1", NO_WAIT, false).unwrap_err().to_string();
         assert!(
             error.contains("stop all") && error.contains("docs/admin/upgrade.md"),
             "{error}"
@@ -359,16 +359,16 @@ mod tests {
 
     #[test]
     fn restart_completes_with_new_pid_and_healthy_cluster() {
-        let of = |pids| restart_state(&cluster(pids), "n2", 8);
+        let state_for = |pids| restart_state(&cluster(pids), "n2", 8);
         assert_eq!(
-            of([Some(7), Some(8), Some(9)]),
+            state_for([Some(7), Some(8), Some(9)]),
             RestartState::NotBack,
             "the old process is still there"
         );
-        assert_eq!(of([Some(7), None, Some(9)]), RestartState::NotBack);
-        assert_eq!(of([Some(7), Some(18), None]), RestartState::Settling);
+        assert_eq!(state_for([Some(7), None, Some(9)]), RestartState::NotBack);
+        assert_eq!(state_for([Some(7), Some(18), None]), RestartState::Settling);
         assert_eq!(
-            of([Some(7), Some(18), Some(9)]),
+            state_for([Some(7), Some(18), Some(9)]),
             RestartState::Serving("0.3.0".to_owned())
         );
     }

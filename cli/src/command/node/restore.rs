@@ -51,11 +51,11 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<()> {
     let config = global.cluster()?;
     let node = config.node(&restore.node);
     let node = node.with_context(|| unknown_node_message(&config, &restore.node))?;
-    let shelves = restore.new_shelf.iter().map(|name| shelf(node, name));
+    let shelves = restore.new_shelf.iter().map(|name| find_shelf(node, name));
     let shelves: Vec<&ShelfDir> = shelves.collect::<anyhow::Result<_>>()?;
     let state_dir = restore.out.as_deref().unwrap_or(&node.state_dir);
-    let from = restore.from.as_deref().or_else(|| shelf_with_plan(node));
-    let ca_data = AuthorityData::find(global, &config, from)?;
+    let source_dir = restore.from.as_deref().or_else(|| shelf_with_plan(node));
+    let ca_data = AuthorityData::find(global, &config, source_dir)?;
     // Check before prompting for the recovery key.
     let id = ca_data.node(&restore.node)?;
     // The shelves of a node that was removed while it was down do not record the removal.
@@ -85,17 +85,24 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<()> {
         lost,
         SystemTime::now(),
     )?;
-    let next = next_step(&config, node, restore.out.as_deref());
+    let instructions = next_step(&config, node, restore.out.as_deref());
     let state_dir = state_dir.display().to_string();
     let text = format!(
-        "{state_dir} is restored as the state directory of {}\n{next}",
+        "{state_dir} is restored as the state directory of {}\n{instructions}",
         node.name
     );
     let node = node.name.to_string();
-    global.report_done(&text, &Restored { node, state_dir, next })
+    global.report_done(
+        &text,
+        &Restored {
+            node,
+            state_dir,
+            next: instructions,
+        },
+    )
 }
 
-fn shelf<'n>(node: &'n NodeConfig, name: &str) -> anyhow::Result<&'n ShelfDir> {
+fn find_shelf<'n>(node: &'n NodeConfig, name: &str) -> anyhow::Result<&'n ShelfDir> {
     let found = node.shelves.iter().find(|shelf| shelf.name.as_str() == name);
     found.with_context(|| format!("node {} has no shelf {name}", node.name))
 }

@@ -22,23 +22,23 @@ pub(super) fn run(
 ) -> anyhow::Result<ExitCode> {
     let Listing {
         rows,
-        truncated_groups: listed_in_part,
+        truncated_groups: truncated,
         ..
     } = global.block_on(fetch(client, filter, false))??;
     // Skip groups without matching mail: a group without a majority would fail the call, although it has nothing to do.
-    let groups = rows.iter().map(|row| row.group).chain(listed_in_part).collect();
-    let (all, failed) = global.block_on(apply_to_groups(client, groups, action, filter, redirect))??;
-    let is_unchanged = failed.is_none() && all == QueueChanged::default();
+    let groups = rows.iter().map(|row| row.group).chain(truncated).collect();
+    let (totals, failure_status) = global.block_on(apply_to_groups(client, groups, action, filter, redirect))??;
+    let is_unchanged = failure_status.is_none() && totals == QueueChanged::default();
     if let Some(row) = rows.iter().find(|row| is_unchanged && !applies(action, row.reason())) {
         let text = format!("nothing is changed: {} waits for the reason {}", row.id, row.reason());
-        return global.report_done(&text, &all).map(|()| ExitCode::SUCCESS);
+        return global.report_done(&text, &totals).map(|()| ExitCode::SUCCESS);
     }
     ensure!(!is_unchanged || *filter == QueueFilter::default(), "{NO_SUCH_MAIL}");
-    for problem in BTreeSet::from_iter(&all.troubles) {
+    for problem in BTreeSet::from_iter(&totals.troubles) {
         note(&output::escaped(problem));
     }
-    global.report_done(&summary(&all), &all)?;
-    Ok(failed.unwrap_or(if all.waiting > 0 {
+    global.report_done(&summary(&totals), &totals)?;
+    Ok(failure_status.unwrap_or(if totals.waiting > 0 {
         NEEDS_ATTENTION.into()
     } else {
         ExitCode::SUCCESS
@@ -81,20 +81,20 @@ async fn apply_to_groups(
                 .await,
         );
     }
-    let mut all = QueueChanged::default();
-    let (replies, failed) = partial_results::replies(answers)?;
-    replies.into_iter().for_each(|reply| all.add(reply));
-    Ok((all, failed))
+    let mut totals = QueueChanged::default();
+    let (replies, failure_status) = partial_results::replies(answers)?;
+    replies.into_iter().for_each(|reply| totals.add(reply));
+    Ok((totals, failure_status))
 }
 
-fn summary(all: &QueueChanged) -> String {
+fn summary(totals: &QueueChanged) -> String {
     let counts = [
-        (all.delivered, "delivered"),
-        (all.due, "due now: holdfast trace shows what the other sites say"),
-        (all.held, "held"),
-        (all.removed, "removed with a notice to the sender or the postmaster"),
-        (all.dropped, "removed without a notice"),
-        (all.waiting, "still waiting: holdfast queue shows for what"),
+        (totals.delivered, "delivered"),
+        (totals.due, "due now: holdfast trace shows what the other sites say"),
+        (totals.held, "held"),
+        (totals.removed, "removed with a notice to the sender or the postmaster"),
+        (totals.dropped, "removed without a notice"),
+        (totals.waiting, "still waiting: holdfast queue shows for what"),
     ];
     let counts = counts.iter().filter(|(count, _)| *count > 0);
     let parts: Vec<_> = counts.map(|(count, what)| format!("{count} {what}")).collect();

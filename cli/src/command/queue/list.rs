@@ -8,7 +8,7 @@ use cluster_config::admin::{ListQueue, QueueFilter, QueueReason, QueueRow};
 use super::NO_SUCH_MAIL;
 use crate::admin_client::AdminClient;
 use crate::command::{Global, check, note};
-use crate::limits::QUEUE_ROWS_SHOWN;
+use crate::limits::TERMINAL_QUEUE_ROWS_MAX;
 use crate::output::{self, Cell, Rows};
 
 /// The queued mail that a filter selects.
@@ -24,12 +24,12 @@ pub(super) struct Listing {
 pub(super) fn list(global: &Global, client: &AdminClient, filter: &QueueFilter, all: bool) -> anyhow::Result<ExitCode> {
     let Listing {
         mut rows,
-        truncated_groups: listed_in_part,
+        truncated_groups: truncated,
         undeliverable,
     } = global.block_on(fetch(client, filter, all))??;
-    let is_truncated = output::is_terminal() && !global.json && !all && rows.len() > QUEUE_ROWS_SHOWN;
+    let is_truncated = output::is_terminal() && !global.json && !all && rows.len() > TERMINAL_QUEUE_ROWS_MAX;
     if is_truncated {
-        rows.truncate(QUEUE_ROWS_SHOWN);
+        rows.truncate(TERMINAL_QUEUE_ROWS_MAX);
     }
     if global.json {
         output::json(&rows)?;
@@ -46,7 +46,7 @@ pub(super) fn list(global: &Global, client: &AdminClient, filter: &QueueFilter, 
             empty_text: "nothing waits",
         })?;
     }
-    if is_truncated || !listed_in_part.is_empty() {
+    if is_truncated || !truncated.is_empty() {
         note("more mail is queued: holdfast queue summary counts it, and holdfast queue list --all lists it");
     }
     if undeliverable > 0 && !global.json && !filter.includes_undeliverable() {
@@ -104,7 +104,7 @@ pub(super) fn show(global: &Global, client: &AdminClient, filter: &QueueFilter) 
 
 /// Fetches the queued mail that `filter` selects. Without `all`, fetches only one page per group.
 pub(super) async fn fetch(client: &AdminClient, filter: &QueueFilter, all: bool) -> anyhow::Result<Listing> {
-    let (mut rows, mut listed_in_part, mut undeliverable) = (Vec::new(), Vec::new(), 0);
+    let (mut rows, mut truncated, mut undeliverable) = (Vec::new(), Vec::new(), 0);
     for group in check::mail_groups(client).await? {
         let (filter, after) = (filter.clone(), None);
         let mut call = ListQueue { group, filter, after };
@@ -113,7 +113,7 @@ pub(super) async fn fetch(client: &AdminClient, filter: &QueueFilter, all: bool)
             rows.extend(page.rows);
             call.after = page.next.filter(|_| all);
             if call.after.is_none() {
-                listed_in_part.extend(page.more.then_some(group));
+                truncated.extend(page.more.then_some(group));
                 undeliverable += page.undeliverable;
                 break;
             }
@@ -121,10 +121,10 @@ pub(super) async fn fetch(client: &AdminClient, filter: &QueueFilter, all: bool)
     }
     // An older node ignores the filter.
     rows.retain(|row| filter.selects(row));
-    rows.sort_by(|one, other| (one.queued_ms, &one.id).cmp(&(other.queued_ms, &other.id)));
+    rows.sort_by(|left, right| (left.queued_ms, &left.id).cmp(&(right.queued_ms, &right.id)));
     Ok(Listing {
         rows,
-        truncated_groups: listed_in_part,
+        truncated_groups: truncated,
         undeliverable,
     })
 }

@@ -9,7 +9,7 @@ use futures::{StreamExt, stream};
 
 use crate::admin_client::AdminClient;
 use crate::command::{Global, check, note, partial_results};
-use crate::limits::{QUEUE_ROWS_SHOWN, USAGE_CALLS_AT_ONCE};
+use crate::limits::{TERMINAL_QUEUE_ROWS_MAX, USAGE_CALL_CONCURRENCY};
 use crate::output::{self, Cell, Rows};
 
 pub(super) fn run(
@@ -18,54 +18,60 @@ pub(super) fn run(
     filter: &QueueFilter,
     by_sender: bool,
 ) -> anyhow::Result<ExitCode> {
-    let (by, name) = match by_sender {
+    let (group_by, name) = match by_sender {
         true => (SumBy::Sender, "SENDER"),
         false => (SumBy::Domain, "DOMAIN"),
     };
-    let (mut sums, failed) = global.block_on(count(client, filter, by))??;
+    let (mut sums, failure_status) = global.block_on(fetch_sums(client, filter, group_by))??;
     if global.json {
         output::json(&sums)?;
-        return Ok(failed.unwrap_or(ExitCode::SUCCESS));
+        return Ok(failure_status.unwrap_or(ExitCode::SUCCESS));
     }
-    let shown = if output::is_terminal() {
-        QUEUE_ROWS_SHOWN
+    let rows_max = if output::is_terminal() {
+        TERMINAL_QUEUE_ROWS_MAX
     } else {
         usize::MAX
     };
-    let rest = sums.split_off(shown.min(sums.len()));
+    let omitted = sums.split_off(rows_max.min(sums.len()));
     output::rows(&Rows {
         kind: None,
         header: &["WAITING", name, "REASON", "SINCE (UTC)", "LAST WORDS"],
         rows: &sums.into_iter().map(row).collect::<Vec<_>>(),
         empty_text: "nothing waits",
     })?;
-    if !rest.is_empty() {
-        let deliveries: u64 = rest.iter().map(|sum| sum.deliveries).sum();
+    if !omitted.is_empty() {
+        let deliveries: u64 = omitted.iter().map(|sum| sum.deliveries).sum();
         note(&format!(
             "{deliveries} more are queued, in {} lines that are shown only in a pipe",
-            rest.len()
+            omitted.len()
         ));
     }
-    Ok(failed.unwrap_or(ExitCode::SUCCESS))
+    Ok(failure_status.unwrap_or(ExitCode::SUCCESS))
 }
 
 /// Fetches the queue totals of all groups, the largest first.
-async fn count(
+async fn fetch_sums(
     client: &AdminClient,
     filter: &QueueFilter,
-    by: SumBy,
+    group_by: SumBy,
 ) -> anyhow::Result<(Vec<QueueSum>, Option<ExitCode>)> {
-    let ask = async |group| {
+    let query_group = async |group| {
         let filter = filter.clone();
-        client.call_any(&SumQueue { group, filter, by }).await
+        client
+            .call_any(&SumQueue {
+                group,
+                filter,
+                by: group_by,
+            })
+            .await
     };
-    let answers = stream::iter(check::mail_groups(client).await?).map(ask);
-    let (replies, failed) = partial_results::replies(answers.buffered(USAGE_CALLS_AT_ONCE).collect().await)?;
+    let answers = stream::iter(check::mail_groups(client).await?).map(query_group);
+    let (replies, failure_status) = partial_results::replies(answers.buffered(USAGE_CALL_CONCURRENCY).collect().await)?;
     let mut sums = BTreeMap::new();
     replies.into_iter().flatten().for_each(|sum| sum.add_to(&mut sums));
     let mut sums: Vec<_> = sums.into_values().collect();
     sums.sort_by_key(|sum| Reverse(sum.deliveries));
-    Ok((sums, failed))
+    Ok((sums, failure_status))
 }
 
 fn row(sum: QueueSum) -> Vec<Cell> {

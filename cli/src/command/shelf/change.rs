@@ -18,54 +18,59 @@ pub(in crate::command) struct Remove {
     accept_risk: bool,
 }
 
-fn split_shelf_name(which: &ShelfArg) -> anyhow::Result<(String, String)> {
-    let (node, shelf) = which
+fn split_shelf_name(shelf_arg: &ShelfArg) -> anyhow::Result<(String, String)> {
+    let (node, shelf) = shelf_arg
         .shelf
         .split_once('/')
-        .with_context(|| format!("{} names no shelf: write NODE/SHELF", which.shelf))?;
+        .with_context(|| format!("{} names no shelf: write NODE/SHELF", shelf_arg.shelf))?;
     Ok((node.to_owned(), shelf.to_owned()))
 }
 
-pub(super) fn add(global: &Global, mut client: AdminClient, which: &ShelfArg, accept_risk: bool) -> anyhow::Result<()> {
-    let (node, shelf) = split_shelf_name(which)?;
-    let at = find_node(&client, &node)?;
+pub(super) fn add(
+    global: &Global,
+    mut client: AdminClient,
+    shelf_arg: &ShelfArg,
+    accept_risk: bool,
+) -> anyhow::Result<()> {
+    let (node, shelf) = split_shelf_name(shelf_arg)?;
+    let node_config = find_node(&client, &node)?;
     let call = AddShelf {
         node,
         shelf,
         accept_risk,
     };
-    let inventory = global.block_on(client.call(at, &call))??;
+    let inventory = global.block_on(client.call(node_config, &call))??;
     update_inventory(&mut client, &inventory);
-    let (what, done) = (&which.shelf, "added");
+    let (shelf_name, done) = (&shelf_arg.shelf, "added");
     let entry = inventory.node(&call.node).and_then(|node| node.shelf(&call.shelf));
-    let traits = entry
-        .with_context(|| format!("{what} was removed meanwhile"))?
+    let attributes = entry
+        .with_context(|| format!("{shelf_name} was removed meanwhile"))?
         .describe_attributes();
     // The shelf may already be registered in the cluster, on a disk that no longer exists.
-    if super::fetch_report(global, &client, which).is_ok_and(|report| report.row.state != ShelfState::Healthy) {
+    if super::fetch_report(global, &client, shelf_arg).is_ok_and(|report| report.row.state != ShelfState::Healthy) {
         note(&format!(
-            "warning: {what} is not healthy: holdfast shelf explain {what} says what to do"
+            "warning: {shelf_name} is not healthy: holdfast shelf explain {shelf_name} says what to do"
         ));
     }
     global.report_done(
-        &format!("{what} is in the cluster, with {traits}"),
-        &Changed { what, done },
+        &format!("{shelf_name} is in the cluster, with {attributes}"),
+        &Changed { what: shelf_name, done },
     )
 }
 
-pub(super) fn remove(global: &Global, mut client: AdminClient, old: &Remove) -> anyhow::Result<()> {
-    let (node, shelf) = split_shelf_name(&old.which)?;
+pub(super) fn remove(global: &Global, mut client: AdminClient, args: &Remove) -> anyhow::Result<()> {
+    let (node, shelf) = split_shelf_name(&args.which)?;
     let call = RemoveShelf {
         node,
         shelf,
-        accept_risk: old.accept_risk,
+        accept_risk: args.accept_risk,
     };
     let removal = global.block_on(client.call_any(&call))??;
     update_inventory(&mut client, &removal.inventory);
-    let (what, done) = (&old.which.shelf, "removed");
+    let (shelf_name, done) = (&args.which.shelf, "removed");
     let text = format!(
-        "{what} is removed, and its node closes it; wipe its disk before you give it away{}",
+        "{shelf_name} is removed, and its node closes it; wipe its disk before you give it away{}",
         abandoned_replicas_note(&removal)
     );
-    global.report_done(&text, &Changed { what, done })
+    global.report_done(&text, &Changed { what: shelf_name, done })
 }

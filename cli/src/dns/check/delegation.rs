@@ -20,31 +20,31 @@ pub(super) async fn check_zone(checker: &Checker<'_, impl Dns>, zone: &Domain) -
         .iter()
         .filter(|node| node.addresses.is_empty() || node.port(Listener::Dns).is_some());
     let servers = nodes.map(async |node| {
-        Finding::of(
+        Finding::new(
             "name-server",
             &dns::ns_name(node, zone),
             check_name_server(checker, node, zone).await,
         )
     });
-    let (delegated, servers) = futures::join!(check_delegation(checker, zone), join_all(servers));
-    [vec![Finding::of("delegation", zone.as_str(), delegated)], servers].concat()
+    let (delegation, servers) = futures::join!(check_delegation(checker, zone), join_all(servers));
+    [vec![Finding::new("delegation", zone.as_str(), delegation)], servers].concat()
 }
 
 async fn check_delegation(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Outcome {
-    let referral = referral(checker, zone).await?;
+    let referral = fetch_referral(checker, zone).await?;
     let servers = name_servers(&referral, zone.as_str());
     if servers.is_empty() {
-        let why = "no resolver asks the nodes, so no name follows their health";
-        return Err(Verdict::Wrong.problem("the zone above has no NS records for it", why));
+        let impact = "no resolver asks the nodes, so no name follows their health";
+        return Err(Verdict::Wrong.problem("the zone above has no NS records for it", impact));
     }
     let nodes = dns::nodes_offering(&checker.site.nodes, &[Listener::Dns]);
-    let (own, mut reached) = (dns::addresses(&nodes), BTreeSet::new());
+    let (node_addresses, mut delegated_addresses) = (dns::addresses(&nodes), BTreeSet::new());
     for server in &servers {
         let addresses: BTreeSet<IpAddr> = if dns::is_within_zone(server, zone) {
             let glue = referral.iter().filter(|(name, _)| name == server);
             glue.filter_map(|(_, data)| data.address()).collect()
         } else {
-            checker.host(server).await?.addresses
+            checker.resolve_host(server).await?.addresses
         };
         if addresses.is_empty() {
             return Err(Verdict::Wrong.problem(
@@ -52,36 +52,40 @@ async fn check_delegation(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Out
                 "resolvers cannot find that server",
             ));
         }
-        if !addresses.is_subset(&own) {
+        if !addresses.is_subset(&node_addresses) {
             let found = format!(
                 "{server} leads to {}, where no node is",
-                comma_list(addresses.difference(&own))
+                comma_list(addresses.difference(&node_addresses))
             );
             return Err(Verdict::Wrong.problem(
                 found,
                 "resolvers wait for that address, and whoever has it can redirect your mail",
             ));
         }
-        reached.extend(addresses);
+        delegated_addresses.extend(addresses);
     }
-    let is_left_out = |node: &&&PublicNode| node.addresses.iter().all(|address| !reached.contains(address));
-    let left_out = Vec::from_iter(nodes.iter().filter(is_left_out).map(|node| &node.name));
-    if left_out.is_empty() {
+    let is_undelegated = |node: &&&PublicNode| {
+        node.addresses
+            .iter()
+            .all(|address| !delegated_addresses.contains(address))
+    };
+    let undelegated = Vec::from_iter(nodes.iter().filter(is_undelegated).map(|node| &node.name));
+    if undelegated.is_empty() {
         return Ok(comma_list(servers));
     }
     // A node answers only if it reaches a majority of the nodes. If more than half of the nodes have NS records, every majority
     // includes a node with an NS record.
-    let verdict = if 2 * left_out.len() < nodes.len() {
+    let verdict = if 2 * undelegated.len() < nodes.len() {
         Verdict::Note
     } else {
         Verdict::Wrong
     };
-    let why = "while the nodes with NS records are down or cut off, nobody finds the others";
-    Err(verdict.problem(format!("no NS record leads to {}", comma_list(left_out)), why))
+    let impact = "while the nodes with NS records are down or cut off, nobody finds the others";
+    Err(verdict.problem(format!("no NS record leads to {}", comma_list(undelegated)), impact))
 }
 
 /// Fetches the referral from a server of the parent zone. The resolver would return the nodes' own NS records instead.
-async fn referral(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Result<Answer, Problem> {
+async fn fetch_referral(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Result<Answer, Problem> {
     let (mut parent_zone, mut servers) = (zone.as_str(), Vec::new());
     while servers.is_empty()
         && let Some((_, parent)) = parent_zone.split_once('.')
@@ -97,7 +101,7 @@ async fn referral(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Result<Answ
     for server in servers {
         let Data::Ns(server) = server else { continue };
         for address in checker
-            .host(&server)
+            .resolve_host(&server)
             .await
             .map(|host| host.addresses)
             .unwrap_or_default()
@@ -109,8 +113,8 @@ async fn referral(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Result<Answ
             }
         }
     }
-    let why = "the delegation was not checked; this machine may not be allowed to ask name servers directly";
-    Err(Verdict::Unknown.problem(format!("the zone {parent_zone} cannot be asked: {reason}"), why))
+    let impact = "the delegation was not checked; this machine may not be allowed to ask name servers directly";
+    Err(Verdict::Unknown.problem(format!("the zone {parent_zone} cannot be asked: {reason}"), impact))
 }
 
 fn name_servers<'a>(answer: &'a Answer, zone: &str) -> BTreeSet<&'a str> {
@@ -123,14 +127,13 @@ fn name_servers<'a>(answer: &'a Answer, zone: &str) -> BTreeSet<&'a str> {
 
 async fn check_name_server(checker: &Checker<'_, impl Dns>, node: &PublicNode, zone: &Domain) -> Outcome {
     let Some(port) = node.port(Listener::Dns) else {
-        let why = "the zone sends nobody there; start the node, or set its public_addresses";
-        return Err(Verdict::Wrong.problem(format!("node {} has registered no address", node.name), why));
+        let impact = "the zone sends nobody there; start the node, or set its public_addresses";
+        return Err(Verdict::Wrong.problem(format!("node {} has registered no address", node.name), impact));
     };
     let endpoints = Vec::from_iter(node.addresses.iter().map(|address| SocketAddr::from((*address, port))));
-    for (endpoint, (transport, over)) in endpoints
-        .iter()
-        .flat_map(|endpoint| [(Transport::Udp, "UDP"), (Transport::Tcp, "TCP")].map(|way| (endpoint, way)))
-    {
+    for (endpoint, (transport, transport_name)) in endpoints.iter().flat_map(|endpoint| {
+        [(Transport::Udp, "UDP"), (Transport::Tcp, "TCP")].map(|transport_and_name| (endpoint, transport_and_name))
+    }) {
         let error = match checker
             .dns
             .query(Via::Server(*endpoint, transport), zone.as_str(), RecordType::SOA)
@@ -146,8 +149,8 @@ async fn check_name_server(checker: &Checker<'_, impl Dns>, node: &PublicNode, z
             Ok(_) => "another server answers".to_owned(),
             Err(error) => error,
         };
-        let why = "resolvers lose time here, and fail if the other nodes do; see holdfast status, the node's bind, and the firewall";
-        return Err(Verdict::Wrong.problem(format!("at {endpoint} over {over}, {error}"), why));
+        let impact = "resolvers lose time here, and fail if the other nodes do; see holdfast status, the node's bind, and the firewall";
+        return Err(Verdict::Wrong.problem(format!("at {endpoint} over {transport_name}, {error}"), impact));
     }
     Ok(comma_list(endpoints))
 }

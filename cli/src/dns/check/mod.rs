@@ -20,7 +20,7 @@ use serde::Serialize;
 
 use super::resolver::{Dns, Via};
 use super::{Data, Site};
-use crate::limits::DNS_DOMAINS_AT_ONCE;
+use crate::limits::DNS_DOMAIN_CONCURRENCY;
 
 /// The verdict of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -51,25 +51,29 @@ pub(crate) struct Finding {
 struct Problem {
     verdict: Verdict,
     found: String,
-    why: String,
+    impact: String,
 }
 
 /// The result of a check: a description of the correct records, or a problem.
 type Outcome = Result<String, Problem>;
 
 impl Verdict {
-    fn problem(self, found: impl Into<String>, why: impl Into<String>) -> Problem {
+    fn problem(self, found: impl Into<String>, consequence: impl Into<String>) -> Problem {
         Problem {
             verdict: self,
             found: found.into(),
-            why: why.into(),
+            impact: consequence.into(),
         }
     }
 }
 
 impl Finding {
-    fn of(check: &'static str, name: &str, outcome: Outcome) -> Self {
-        let Problem { verdict, found, why } = outcome.map_or_else(|flaw| flaw, |found| Verdict::Ok.problem(found, ""));
+    fn new(check: &'static str, name: &str, outcome: Outcome) -> Self {
+        let Problem {
+            verdict,
+            found,
+            impact: why,
+        } = outcome.map_or_else(|problem| problem, |found| Verdict::Ok.problem(found, ""));
         Self {
             check,
             name: name.to_owned(),
@@ -88,9 +92,9 @@ pub(crate) async fn findings(site: &Site, dns: &impl Dns) -> Vec<Finding> {
         None => Vec::new(),
     };
     findings.extend(join_all(names.iter().map(|name| names::check_service_name(&checker, name))).await);
-    let senders = site.sending.iter().flat_map(|sending| &sending.exits.senders);
+    let senders = site.outbound.iter().flat_map(|sending| &sending.routes.senders);
     findings.extend(
-        join_all(senders.map(|one| sending::check_sender(&checker, one)))
+        join_all(senders.map(|sender| sending::check_sender(&checker, sender)))
             .await
             .concat(),
     );
@@ -99,12 +103,12 @@ pub(crate) async fn findings(site: &Site, dns: &impl Dns) -> Vec<Finding> {
         if let Some(policy) = site.mta_sts(name) {
             findings.extend(mta_sts::check_policy_records(&checker, policy, name).await);
         }
-        if let Some(sending) = &site.sending {
+        if let Some(sending) = &site.outbound {
             findings.extend(sending::check_domain(&checker, sending, name).await);
         }
         findings
     });
-    findings.extend(domains.buffered(DNS_DOMAINS_AT_ONCE).concat().await);
+    findings.extend(domains.buffered(DNS_DOMAIN_CONCURRENCY).concat().await);
     findings
 }
 
@@ -125,46 +129,48 @@ impl<D: Dns> Checker<'_, D> {
     /// Queries the resolver. The result includes aliases.
     async fn resolve(&self, name: &str, kind: RecordType) -> Result<Vec<Data>, Problem> {
         let answer = self.dns.query(Via::Resolver, name, kind).await.map_err(|error| {
-            let why = "clients of this resolver get no answer either; if the name leads into the zone, fix the delegation first";
-            Verdict::Unknown.problem(format!("{name} {kind}: {error}"), why)
+            let impact = "clients of this resolver get no answer either; if the name leads into the zone, fix the delegation first";
+            Verdict::Unknown.problem(format!("{name} {kind}: {error}"), impact)
         })?;
         Ok(answer.into_iter().map(|(_, data)| data).collect())
     }
 
-    async fn texts(&self, name: &str) -> Result<Vec<String>, Problem> {
+    async fn txt_strings(&self, name: &str) -> Result<Vec<String>, Problem> {
         let records = self.resolve(name, RecordType::TXT).await?;
         Ok(records.iter().filter_map(Data::text).collect())
     }
 
-    async fn host(&self, name: &str) -> Result<Host, Problem> {
+    async fn resolve_host(&self, name: &str) -> Result<Host, Problem> {
         let (v4, v6) = futures::try_join!(self.resolve(name, RecordType::A), self.resolve(name, RecordType::AAAA))?;
-        let all = || v4.iter().chain(&v6);
-        let alias_of = all().rev().find_map(|data| match data {
+        let all_records = || v4.iter().chain(&v6);
+        let alias_of = all_records().rev().find_map(|data| match data {
             Data::Cname(name) => Some(name.clone()),
             _ => None,
         });
-        let addresses = all().filter_map(Data::address).collect();
+        let addresses = all_records().filter_map(Data::address).collect();
         Ok(Host { addresses, alias_of })
     }
 
     /// Resolves a host that must point only to the cluster. `impact` describes the consequence if the host points elsewhere.
-    async fn resolve_cluster_host(&self, name: &str, why: &str) -> Result<Host, Problem> {
-        let (host, service) = (self.host(name).await?, &self.site.service);
+    async fn resolve_cluster_host(&self, name: &str, impact: &str) -> Result<Host, Problem> {
+        let (host, service) = (self.resolve_host(name).await?, &self.site.service);
         if host.addresses.is_empty() {
-            return Err(Verdict::Wrong.problem(format!("{name} has no address"), why));
+            return Err(Verdict::Wrong.problem(format!("{name} has no address"), impact));
         }
         let is_foreign = |address: &&IpAddr| {
-            let mut of_nodes = self.site.nodes.iter().flat_map(|node| &node.addresses);
+            let mut node_addresses = self.site.nodes.iter().flat_map(|node| &node.addresses);
             let is_balancer = service.proxy_from.contains(**address);
-            !(is_balancer || service.floating_addresses.contains(address) || of_nodes.any(|own| own == *address))
+            !(is_balancer
+                || service.floating_addresses.contains(address)
+                || node_addresses.any(|node_address| node_address == *address))
         };
         match comma_list(host.addresses.iter().filter(is_foreign)) {
             foreign if foreign.is_empty() => Ok(host),
-            foreign => Err(Verdict::Wrong.problem(format!("{name} leads to {foreign}, where no node is"), why)),
+            foreign => Err(Verdict::Wrong.problem(format!("{name} leads to {foreign}, where no node is"), impact)),
         }
     }
 }
 
-fn comma_list<T: Display>(all: impl IntoIterator<Item = T>) -> String {
-    Vec::from_iter(all.into_iter().map(|one| one.to_string())).join(", ")
+fn comma_list<T: Display>(items: impl IntoIterator<Item = T>) -> String {
+    Vec::from_iter(items.into_iter().map(|item| item.to_string())).join(", ")
 }

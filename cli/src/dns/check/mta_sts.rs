@@ -17,19 +17,19 @@ pub(super) async fn check_policy_records(
 ) -> [Finding; 3] {
     let (record_name, host_name) = (format!("{RECORD_LABEL}.{domain}"), format!("{HOST_LABEL}.{domain}"));
     let (record, host, exchangers) = futures::join!(
-        record(checker, policy, &record_name),
+        check_policy_id(checker, policy, &record_name),
         checker.resolve_cluster_host(&host_name, NO_POLICY_IMPACT),
         check_mx_hosts(checker, policy, domain),
     );
     [
-        Finding::of("mta-sts", &record_name, record),
-        Finding::of("mta-sts", &host_name, host.map(|host| comma_list(host.addresses))),
-        Finding::of("mta-sts", domain.as_str(), exchangers),
+        Finding::new("mta-sts", &record_name, record),
+        Finding::new("mta-sts", &host_name, host.map(|host| comma_list(host.addresses))),
+        Finding::new("mta-sts", domain.as_str(), exchangers),
     ]
 }
 
-async fn record(checker: &Checker<'_, impl Dns>, policy: &Policy, name: &str) -> Outcome {
-    let mut records = checker.texts(name).await?;
+async fn check_policy_id(checker: &Checker<'_, impl Dns>, policy: &Policy, name: &str) -> Outcome {
+    let mut records = checker.txt_strings(name).await?;
     records.retain(|record| record.split(';').next().map(str::trim_end) == Some("v=STSv1"));
     match &records[..] {
         [] => Err(Verdict::Wrong.problem("there is no MTA-STS record", NO_POLICY_IMPACT)),
@@ -45,11 +45,12 @@ async fn record(checker: &Checker<'_, impl Dns>, policy: &Policy, name: &str) ->
 
 async fn check_mx_hosts(checker: &Checker<'_, impl Dns>, policy: &Policy, domain: &Domain) -> Outcome {
     let hosts = checker.mx_hosts(domain.as_str()).await?;
-    let (site, own) = (checker.site, checker.site.service.mx_host());
+    let (site, default_mx_host) = (checker.site, checker.site.service.mx_host());
     // A relay has its own certificate. The cluster's certificate covers the default MX host as soon as the policy lists that
     // host.
-    let certified = [site.service.certificate_names(), site.relays.clone()].concat();
-    let is_certified = |host: &String| *host == own || certified.iter().any(|name| name.as_str() == host);
+    let certificate_names = [site.service.certificate_names(), site.relays.clone()].concat();
+    let is_certified =
+        |host: &String| *host == default_mx_host || certificate_names.iter().any(|name| name.as_str() == host);
     let uncertified = comma_list(hosts.iter().filter(|host| !is_certified(host)));
     let missing = comma_list(hosts.iter().filter(|host| !policy.allows(host)));
     let (verdict, effect) = match policy.mode {
@@ -63,8 +64,10 @@ async fn check_mx_hosts(checker: &Checker<'_, impl Dns>, policy: &Policy, domain
     if !uncertified.is_empty() {
         // If the cluster serves a DNS zone, additional service names are CNAME aliases, and an MX record must not name an alias.
         let advice = match site.service.zone {
-            Some(_) => format!("put {own} into the MX record"),
-            None => format!("put {own} into the MX record, or add the host to the setting names in [service]"),
+            Some(_) => format!("put {default_mx_host} into the MX record"),
+            None => {
+                format!("put {default_mx_host} into the MX record, or add the host to the setting names in [service]")
+            }
         };
         return Err(verdict.problem(
             format!("the MX host {uncertified} is not among the names for the certificate"),

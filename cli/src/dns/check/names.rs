@@ -8,16 +8,16 @@ use crate::dns::records::{PLAIN_RECORDS_CAVEAT, undrained_nodes};
 use crate::dns::resolver::Dns;
 
 pub(super) async fn check_service_name(checker: &Checker<'_, impl Dns>, name: &Domain) -> Finding {
-    Finding::of("name", name.as_str(), evaluate(checker, name).await)
+    Finding::new("name", name.as_str(), evaluate(checker, name).await)
 }
 
 async fn evaluate(checker: &Checker<'_, impl Dns>, name: &Domain) -> Outcome {
-    let (site, why) = (
+    let (site, impact) = (
         checker.site,
         "mail clients that are given this name fail, or reach another server",
     );
-    let host = checker.resolve_cluster_host(name.as_str(), why).await?;
-    let (service, found) = (&site.service, comma_list(&host.addresses));
+    let host = checker.resolve_cluster_host(name.as_str(), impact).await?;
+    let (service, address_list) = (&site.service, comma_list(&host.addresses));
     let is_failover_address =
         |address| service.floating_addresses.contains(address) || service.proxy_from.contains(*address);
     if site
@@ -25,29 +25,29 @@ async fn evaluate(checker: &Checker<'_, impl Dns>, name: &Domain) -> Outcome {
         .is_some()
         || host.addresses.iter().all(is_failover_address)
     {
-        return Ok(found);
+        return Ok(address_list);
     }
     let has_failover_option =
         !service.floating_addresses.is_empty() || service.zone.is_some() && !site.has_other_records(name);
     if has_failover_option {
-        let why =
+        let impact =
             "the name does not follow the health of the nodes: mail clients hang while one of these machines is silent";
-        return Err(Verdict::Wrong.problem(format!("plain records for {found}"), why));
+        return Err(Verdict::Wrong.problem(format!("plain records for {address_list}"), impact));
     }
-    let wanted = dns::addresses(&undrained_nodes(site, &service.listeners_of(name)));
+    let expected = dns::addresses(&undrained_nodes(site, &service.listeners_of(name)));
     let (surplus, missing) = (
-        comma_list(host.addresses.difference(&wanted)),
-        comma_list(wanted.difference(&host.addresses)),
+        comma_list(host.addresses.difference(&expected)),
+        comma_list(expected.difference(&host.addresses)),
     );
     Err(if !surplus.is_empty() {
-        let why = "that node is drained, or lacks the listener: mail clients fail there, now or once it is removed";
-        Verdict::Wrong.problem(format!("it leads to {surplus}"), why)
+        let impact = "that node is drained, or lacks the listener: mail clients fail there, now or once it is removed";
+        Verdict::Wrong.problem(format!("it leads to {surplus}"), impact)
     } else if !missing.is_empty() {
         Verdict::Note.problem(
             format!("it lacks {missing}"),
             "no mail client goes there, not even while the others are down",
         )
     } else {
-        Verdict::Note.problem(found, PLAIN_RECORDS_CAVEAT)
+        Verdict::Note.problem(address_list, PLAIN_RECORDS_CAVEAT)
     })
 }

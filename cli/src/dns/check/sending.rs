@@ -8,7 +8,7 @@ use mail_model::Domain;
 use super::spf::{self, Decision};
 use super::{Checker, Finding, Outcome, Problem, Verdict, comma_list};
 use crate::dns::resolver::Dns;
-use crate::dns::{Data, Sending, reverse_name};
+use crate::dns::{Data, OutboundSetup, reverse_name};
 
 const UNUSED_ADDRESS_IMPACT: &str =
     "large providers refuse mail from such an address, so the node does not send from it";
@@ -33,10 +33,10 @@ pub(super) async fn check_sender(checker: &Checker<'_, impl Dns>, sender: &Sende
             None => Ok(comma_list(names)),
         }
     };
-    let forward = async {
-        let addresses = Vec::from_iter(checker.host(helo).await?.addresses);
-        let flaw = sender.helo_problem(&addresses);
-        flaw.map_or(Ok(address.clone()), |found| {
+    let helo_check = async {
+        let addresses = Vec::from_iter(checker.resolve_host(helo).await?.addresses);
+        let problem = sender.helo_problem(&addresses);
+        problem.map_or(Ok(address.clone()), |found| {
             Err(Verdict::Wrong.problem(found, UNUSED_ADDRESS_IMPACT))
         })
     };
@@ -49,26 +49,34 @@ pub(super) async fn check_sender(checker: &Checker<'_, impl Dns>, sender: &Sende
             decision => ensure_allowed(decision, sender).map(|()| format!("allows {address}")),
         }
     };
-    let (ptr, forward, spf) = futures::join!(ptr, forward, spf);
+    let (ptr, helo_check, spf) = futures::join!(ptr, helo_check, spf);
     vec![
-        Finding::of("ptr", &address, ptr),
-        Finding::of("helo", helo, forward),
-        Finding::of("spf", helo, spf),
+        Finding::new("ptr", &address, ptr),
+        Finding::new("helo", helo, helo_check),
+        Finding::new("spf", helo, spf),
     ]
 }
 
-pub(super) async fn check_domain(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domain) -> Vec<Finding> {
-    let keys = sending.exits.signatures.selectors().map(async |selector| {
-        let outcome = dkim(checker, sending, domain, &selector).await;
-        Finding::of("dkim", &dkim_name(&selector, domain), outcome)
+pub(super) async fn check_domain(
+    checker: &Checker<'_, impl Dns>,
+    sending: &OutboundSetup,
+    domain: &Domain,
+) -> Vec<Finding> {
+    let keys = sending.routes.signatures.selectors().map(async |selector| {
+        let outcome = check_dkim(checker, sending, domain, &selector).await;
+        Finding::new("dkim", &dkim_name(&selector, domain), outcome)
     });
-    let (spf, keys, dmarc) = futures::join!(spf(checker, sending, domain), join_all(keys), dmarc(checker, domain));
-    let aligned = alignment(checker, sending, domain, &keys, (spf.is_ok(), dmarc.as_deref().ok()));
-    let last = [
-        Finding::of("dmarc", &format!("_dmarc.{domain}"), dmarc),
-        Finding::of("alignment", domain.as_str(), aligned),
+    let (spf, keys, dmarc) = futures::join!(
+        check_spf(checker, sending, domain),
+        join_all(keys),
+        check_dmarc(checker, domain)
+    );
+    let alignment_outcome = check_alignment(checker, sending, domain, &keys, (spf.is_ok(), dmarc.as_deref().ok()));
+    let final_findings = [
+        Finding::new("dmarc", &format!("_dmarc.{domain}"), dmarc),
+        Finding::new("alignment", domain.as_str(), alignment_outcome),
     ];
-    [&[Finding::of("spf", domain.as_str(), spf)][..], &keys, &last].concat()
+    [&[Finding::new("spf", domain.as_str(), spf)][..], &keys, &final_findings].concat()
 }
 
 fn ensure_allowed(decision: Decision, sender: &Sender) -> Result<(), Problem> {
@@ -82,9 +90,9 @@ fn ensure_allowed(decision: Decision, sender: &Sender) -> Result<(), Problem> {
     Err(Verdict::Wrong.problem(found, UNAUTHORIZED_IMPACT))
 }
 
-async fn spf(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domain) -> Outcome {
-    let exits = &sending.exits;
-    for sender in &exits.senders {
+async fn check_spf(checker: &Checker<'_, impl Dns>, sending: &OutboundSetup, domain: &Domain) -> Outcome {
+    let routes = &sending.routes;
+    for sender in &routes.senders {
         ensure_allowed(spf::evaluate(checker, domain.as_str(), Some(sender)).await?, sender)?;
     }
     match spf::evaluate(checker, domain.as_str(), None).await {
@@ -92,23 +100,28 @@ async fn spf(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domain
         Ok(Decision::Allowed) => {
             Err(Verdict::Wrong.problem("it allows every address", "anybody can send as this domain"))
         }
-        Ok(Decision::NotAllowed(_)) if exits.has_smarthost => Err(Verdict::Note.problem(
+        Ok(Decision::NotAllowed(_)) if routes.has_smarthost => Err(Verdict::Note.problem(
             "the record is well formed",
             "only the smarthost's provider knows its addresses: see that the record has the term which they publish",
         )),
         Ok(Decision::NotAllowed(_)) => Ok(format!(
             "allows {}",
-            comma_list(exits.senders.iter().map(|one| one.public))
+            comma_list(routes.senders.iter().map(|each_sender| each_sender.public))
         )),
-        Err(flaw) if flaw.verdict == Verdict::Wrong && !exits.has_smarthost => Err(Verdict::Note.problem(
-            flaw.found,
+        Err(problem) if problem.verdict == Verdict::Wrong && !routes.has_smarthost => Err(Verdict::Note.problem(
+            problem.found,
             "the nodes pass, but for senders later in the record it is an error",
         )),
-        Err(flaw) => Err(flaw),
+        Err(problem) => Err(problem),
     }
 }
 
-async fn dkim(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domain, selector: &str) -> Outcome {
+async fn check_dkim(
+    checker: &Checker<'_, impl Dns>,
+    sending: &OutboundSetup,
+    domain: &Domain,
+    selector: &str,
+) -> Outcome {
     let (site, name) = (checker.site, dkim_name(selector, domain));
     let records = checker.resolve(&name, RecordType::TXT).await?;
     let texts = Vec::from_iter(records.iter().filter_map(Data::text));
@@ -137,73 +150,73 @@ async fn dkim(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domai
             .iter()
             .any(|text| tag(text, "p").is_some_and(|key| !key.is_empty())) =>
         {
-            let why = "whoever has that key can sign for the domain; remove the record";
-            return Err(Verdict::Wrong.problem("a key that the cluster does not have", why));
+            let impact = "whoever has that key can sign for the domain; remove the record";
+            return Err(Verdict::Wrong.problem("a key that the cluster does not have", impact));
         }
         None => "no key at present",
     };
     let is_served = |data: &Data| matches!(data, Data::Cname(target) if site.zone_of(target).is_some());
     if site.service.zone.is_some() && site.zone_of(&name).is_none() && !records.iter().any(is_served) {
-        let why = "the next keys will not sign until you publish them";
-        return Err(Verdict::Note.problem("it is no alias into the zone", why));
+        let impact = "the next keys will not sign until you publish them";
+        return Err(Verdict::Note.problem("it is no alias into the zone", impact));
     }
     Ok(found.to_owned())
 }
 
 /// Checks the applicable DMARC record: the record of the domain, or of its nearest parent.
-async fn dmarc(checker: &Checker<'_, impl Dns>, domain: &Domain) -> Outcome {
-    let why = "large providers demand a DMARC policy, if only p=none";
+async fn check_dmarc(checker: &Checker<'_, impl Dns>, domain: &Domain) -> Outcome {
+    let impact = "large providers demand a DMARC policy, if only p=none";
     for candidate in with_parents(domain.as_str()) {
-        let mut records = checker.texts(&format!("_dmarc.{candidate}")).await?;
+        let mut records = checker.txt_strings(&format!("_dmarc.{candidate}")).await?;
         records.retain(|record| is_dmarc(record));
         let is_policy = |policy: String| ["none", "quarantine", "reject"].contains(&policy.as_str());
         return match &records[..] {
             [] => continue,
             [record] if tag(&record.to_lowercase(), "p").is_some_and(is_policy) => Ok(record.clone()),
-            [_] => Err(Verdict::Wrong.problem(format!("the record of {candidate} has no valid p="), why)),
-            _ => Err(Verdict::Wrong.problem(format!("{candidate} has several records, which count as none"), why)),
+            [_] => Err(Verdict::Wrong.problem(format!("the record of {candidate} has no valid p="), impact)),
+            _ => Err(Verdict::Wrong.problem(format!("{candidate} has several records, which count as none"), impact)),
         };
     }
-    Err(Verdict::Wrong.problem("there is no DMARC record", why))
+    Err(Verdict::Wrong.problem("there is no DMARC record", impact))
 }
 
 /// Checks whether DKIM and SPF align with the From domain, as DMARC requires. `keys` are the findings for the domain's selectors.
-fn alignment(
+fn check_alignment(
     checker: &Checker<'_, impl Dns>,
-    sending: &Sending,
+    sending: &OutboundSetup,
     domain: &Domain,
     keys: &[Finding],
     (has_spf, dmarc): (bool, Option<&str>),
 ) -> Outcome {
-    if sending.exits.signatures == Signatures::None {
-        let why = "unless a smarthost signs it, mail fails DMARC once somebody forwards it";
-        return Err(Verdict::Note.problem("the cluster file turns signing off", why));
+    if sending.routes.signatures == Signatures::None {
+        let impact = "unless a smarthost signs it, mail fails DMARC once somebody forwards it";
+        return Err(Verdict::Note.problem("the cluster file turns signing off", impact));
     }
-    let verifies = |selector: &&String| {
+    let has_valid_record = |selector: &&String| {
         let name = dkim_name(selector, domain);
         keys.iter().any(|key| key.name == name && key.verdict != Verdict::Wrong)
     };
     let mut rsa = sending.dkim.keys.iter().filter(|key| key.algorithm == Algorithm::Rsa);
-    let signing = Vec::from_iter(sending.selectors(domain).iter().filter(verifies));
-    if !rsa.any(|key| signing.contains(&&key.selector)) {
-        let lack = match sending.row(domain).and_then(|row| row.lack.as_deref()) {
+    let signing_selectors = Vec::from_iter(sending.selectors(domain).iter().filter(has_valid_record));
+    if !rsa.any(|key| signing_selectors.contains(&&key.selector)) {
+        let cause = match sending.row(domain).and_then(|row| row.lack.as_deref()) {
             _ if sending.dkim.keys.is_empty() => crate::dns::NO_KEYS,
-            lack => lack.unwrap_or("its record is wrong"),
+            cause => cause.unwrap_or("its record is wrong"),
         };
-        let why = match has_spf {
+        let impact = match has_spf {
             true => "only SPF vouches for the From field, so mail fails DMARC once somebody forwards it",
             false => "nothing is known to vouch for the From field, so mail fails DMARC",
         };
-        return Err(Verdict::Wrong.problem(format!("mail has no valid RSA signature: {lack}"), why));
+        return Err(Verdict::Wrong.problem(format!("mail has no valid RSA signature: {cause}"), impact));
     }
     let host = &checker.site.service.names[0];
     let is_strict = dmarc
         .and_then(|record| tag(&record.to_lowercase(), "adkim"))
         .is_some_and(|mode| mode == "s");
-    let is_own = |name: &&str| sending.dkim.domains.iter().any(|row| row.domain == *name);
-    if is_strict && host != domain && with_parents(host.as_str()).find(is_own) == Some(domain.as_str()) {
-        let why = format!("bounces come from {host} with the signature of {domain}, and fail DMARC");
-        return Err(Verdict::Note.problem("the policy has adkim=s", why));
+    let is_cluster_domain = |name: &&str| sending.dkim.domains.iter().any(|row| row.domain == *name);
+    if is_strict && host != domain && with_parents(host.as_str()).find(is_cluster_domain) == Some(domain.as_str()) {
+        let impact = format!("bounces come from {host} with the signature of {domain}, and fail DMARC");
+        return Err(Verdict::Note.problem("the policy has adkim=s", impact));
     }
     Ok(if has_spf { "by DKIM and SPF" } else { "by DKIM" }.to_owned())
 }

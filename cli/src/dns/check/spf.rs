@@ -48,7 +48,7 @@ pub(super) async fn evaluate(
         )),
         Ok(Some(decision)) if decision.qualifier == Qualifier::Pass => Ok(Decision::Allowed),
         Ok(Some(decision)) => Ok(Decision::NotAllowed(decision.term)),
-        Err(Error::Temporary(flaw)) => Err(flaw),
+        Err(Error::Temporary(problem)) => Err(problem),
         Err(Error::Permanent { invalid, .. }) => Err(Verdict::Wrong.problem(
             invalid.to_string(),
             "receivers treat that as a permanent error, and many refuse the mail",
@@ -60,7 +60,7 @@ impl<D: Dns> spf::Dns for Checker<'_, D> {
     type Error = Problem;
 
     async fn txt_records(&self, name: &str) -> Result<Vec<String>, Problem> {
-        Checker::texts(self, name).await
+        Checker::txt_strings(self, name).await
     }
 
     async fn addresses(&self, name: &str, is_ipv6: bool) -> Result<Vec<IpAddr>, Problem> {
@@ -74,16 +74,18 @@ impl<D: Dns> spf::Dns for Checker<'_, D> {
     }
 
     async fn mx_hosts(&self, name: &str) -> Result<Vec<String>, Problem> {
-        self.resolve(name, RecordType::MX).await.map(hosts)
+        self.resolve(name, RecordType::MX).await.map(host_names)
     }
 
     async fn ptr_names(&self, address: IpAddr) -> Result<Vec<String>, Problem> {
-        self.resolve(&reverse_name(address), RecordType::PTR).await.map(hosts)
+        self.resolve(&reverse_name(address), RecordType::PTR)
+            .await
+            .map(host_names)
     }
 }
 
 /// The names in MX and PTR records.
-fn hosts(records: Vec<Data>) -> Vec<String> {
+fn host_names(records: Vec<Data>) -> Vec<String> {
     let host = |data| match data {
         Data::Mx(_, host) | Data::Ptr(host) => Some(host),
         _ => None,

@@ -4,7 +4,7 @@ use cluster_config::admin::{DkimDomainRow, DkimKeyRow, DkimReport};
 use cluster_config::sending::{Algorithm, NO_KEY, OutboundRoutes, Sender, Signatures, dkim_name, selectors};
 
 use super::*;
-use crate::dns::Sending;
+use crate::dns::OutboundSetup;
 
 const HELO: &str = "out.example.org";
 
@@ -36,8 +36,8 @@ fn sending_site(line: &str) -> Site {
     };
     let mut site = site(line);
     site.domains.remove(0);
-    site.sending = Some(Sending {
-        exits: OutboundRoutes {
+    site.outbound = Some(OutboundSetup {
+        routes: OutboundRoutes {
             senders: ["192.0.2.7", "2001:db8::7"].map(sender).into(),
             has_smarthost: false,
             signatures: Signatures::Both,
@@ -52,9 +52,9 @@ fn sending_site(line: &str) -> Site {
 }
 
 fn table(site: &Site) -> Table {
-    let mut table = Table::of(site);
-    for (at, selector) in selectors().enumerate() {
-        let key = site.sending.as_ref().unwrap().dkim.keys.get(at);
+    let mut table = Table::for_site(site);
+    for (index, selector) in selectors().enumerate() {
+        let key = site.outbound.as_ref().unwrap().dkim.keys.get(index);
         let name = dkim_name(&selector, &Domain::new(ZONE).unwrap());
         table.set(&name, &[txt(key.map_or(NO_KEY, |key| &key.record))]);
     }
@@ -62,7 +62,7 @@ fn table(site: &Site) -> Table {
 }
 
 /// The problems found with these TXT records at `example.org`.
-fn with_spf(site: &Site, records: &[&str]) -> String {
+fn problems_with_spf(site: &Site, records: &[&str]) -> String {
     let mut table = table(site);
     let is_spf = |(name, data): &(String, Data)| name == "example.org" && data.kind() == "TXT";
     table.records.retain(|record| !is_spf(record));
@@ -79,9 +79,12 @@ fn with_spf(site: &Site, records: &[&str]) -> String {
 #[test]
 fn shown_outbound_records_pass_the_check() {
     for (line, key) in [
-        (DELEGATED, "CNAME hf1-rsa._domainkey.mail.example.org.".to_owned()),
         (
-            FLOATING,
+            DELEGATED_ZONE_LINE,
+            "CNAME hf1-rsa._domainkey.mail.example.org.".to_owned(),
+        ),
+        (
+            FLOATING_ADDRESS_LINE,
             format!("TXT   \"v=DKIM1; k=rsa; p={}\" \"{}\"", "A".repeat(237), "A".repeat(63)),
         ),
     ] {
@@ -104,8 +107,8 @@ fn each_outbound_record_error_is_reported() {
     );
     let (reverse, ptr) = ("7.2.0.192.in-addr.arpa", |name: &str| Data::Ptr(name.to_owned()));
     let (v6, spf) = (Data::Address("2001:db8::7".parse().unwrap()), txt("v=spf1 a -all"));
-    let site = sending_site(DELEGATED);
-    let plain = txt(&site.sending.as_ref().unwrap().dkim.keys[0].record);
+    let site = sending_site(DELEGATED_ZONE_LINE);
+    let plain = txt(&site.outbound.as_ref().unwrap().dkim.keys[0].record);
     let unaligned = "Wrong alignment example.org: mail has no valid RSA signature";
     let cases: &[(&str, &[Data], &[&str])] = &[
         (reverse, &[], &["Wrong ptr 192.0.2.7: 192.0.2.7 has no PTR record"]),
@@ -117,7 +120,7 @@ fn each_outbound_record_error_is_reported() {
         (reverse, &[ptr("pool.example"), ptr(HELO)], &["Note ptr"]),
         (
             HELO,
-            &[at(7), spf],
+            &[address_record(7), spf],
             &[
                 "out.example.org has no AAAA record for 2001:db8::7",
                 "Wrong spf out.example.org",
@@ -125,7 +128,7 @@ fn each_outbound_record_error_is_reported() {
         ),
         (
             HELO,
-            &[at(7), v6],
+            &[address_record(7), v6],
             &["Note spf out.example.org", "Note spf out.example.org"],
         ),
         (
@@ -177,16 +180,22 @@ fn each_outbound_record_error_is_reported() {
     for (name, data, expected) in cases {
         let mut table = table(&site);
         table.set(name, data);
-        let flaws = table.problems(&site);
-        let is_found = flaws.iter().zip(*expected).all(|(flaw, part)| flaw.contains(part));
-        assert!(is_found && flaws.len() == expected.len(), "{expected:?}: {flaws:#?}");
+        let problems = table.problems(&site);
+        let is_found = problems
+            .iter()
+            .zip(*expected)
+            .all(|(problem, part)| problem.contains(part));
+        assert!(
+            is_found && problems.len() == expected.len(),
+            "{expected:?}: {problems:#?}"
+        );
     }
 }
 
 #[test]
 fn unsigned_mail_is_reported_despite_correct_records() {
-    let mut site = sending_site(FLOATING);
-    let row = &mut site.sending.as_mut().unwrap().dkim.domains[0];
+    let mut site = sending_site(FLOATING_ADDRESS_LINE);
+    let row = &mut site.outbound.as_mut().unwrap().dkim.domains[0];
     row.selectors.remove(0);
     row.lack = Some("ns2 has no record".to_owned());
     let expected = "Wrong alignment example.org: mail has no valid RSA signature: ns2 has no record";
@@ -195,10 +204,13 @@ fn unsigned_mail_is_reported_despite_correct_records() {
 
 #[test]
 fn disabled_dkim_signatures_need_no_records() {
-    let off = "Note alignment example.org: the cluster file turns signing off";
-    for (signatures, records, expected) in [(Signatures::Rsa, 1, &[][..]), (Signatures::None, 0, &[off])] {
-        let mut site = sending_site(FLOATING);
-        site.sending.as_mut().unwrap().exits.signatures = signatures;
+    let signing_off_note = "Note alignment example.org: the cluster file turns signing off";
+    for (signatures, records, expected) in [
+        (Signatures::Rsa, 1, &[][..]),
+        (Signatures::None, 0, &[signing_off_note]),
+    ] {
+        let mut site = sending_site(FLOATING_ADDRESS_LINE);
+        site.outbound.as_mut().unwrap().routes.signatures = signatures;
         let table = table(&site);
         let names = table.records.iter().map(|(name, _)| name);
         assert_eq!(
@@ -211,20 +223,20 @@ fn disabled_dkim_signatures_need_no_records() {
 
 #[test]
 fn spf_is_evaluated_for_each_sender_address() {
-    let (site, nine) = (sending_site(FLOATING), "include:other.example ".repeat(9));
+    let (site, nine_includes) = (sending_site(FLOATING_ADDRESS_LINE), "include:other.example ".repeat(9));
     for (terms, expected) in [
         ("Include:own.example. -all", ""),
         ("exp=why.example redirect=own.example", ""),
         ("a:out.example.org", ""),
         ("mx:mx.example/24//64 ?all", ""),
         ("ptr -all", ""),
-        (&format!("{nine} include:own.example"), ""),
+        (&format!("{nine_includes} include:own.example"), ""),
         (
-            &format!("{nine} a:other.example include:own.example"),
+            &format!("{nine_includes} a:other.example include:own.example"),
             "Wrong spf example.org: it needs more than 10",
         ),
         (
-            &format!("include:own.example {nine} mx"),
+            &format!("include:own.example {nine_includes} mx"),
             "Note spf example.org: it needs more than 10",
         ),
         (
@@ -271,20 +283,20 @@ fn spf_is_evaluated_for_each_sender_address() {
             "Wrong spf example.org: the record of example.org has the term",
         ),
     ] {
-        let flaws = with_spf(&site, &["site-verification=1", &format!("v=spf1 {terms}")]);
+        let problems = problems_with_spf(&site, &["site-verification=1", &format!("v=spf1 {terms}")]);
         assert!(
-            flaws.contains(expected) && flaws.is_empty() == expected.is_empty(),
-            "{terms}: {flaws}"
+            problems.contains(expected) && problems.is_empty() == expected.is_empty(),
+            "{terms}: {problems}"
         );
     }
-    assert!(with_spf(&site, &["v=spf10 all"]).contains("there is no SPF record"));
-    assert!(with_spf(&site, &["v=spf1 a", "v=spf1 mx"]).contains("has 2 SPF records"));
+    assert!(problems_with_spf(&site, &["v=spf10 all"]).contains("there is no SPF record"));
+    assert!(problems_with_spf(&site, &["v=spf1 a", "v=spf1 mx"]).contains("has 2 SPF records"));
 }
 
 #[test]
 fn only_spf_syntax_is_checked_with_a_smarthost() {
-    let mut site = sending_site(FLOATING);
-    site.sending.as_mut().unwrap().exits = OutboundRoutes {
+    let mut site = sending_site(FLOATING_ADDRESS_LINE);
+    site.outbound.as_mut().unwrap().routes = OutboundRoutes {
         senders: Vec::new(),
         has_smarthost: true,
         signatures: Signatures::Both,
@@ -300,6 +312,6 @@ fn only_spf_syntax_is_checked_with_a_smarthost() {
         ),
         (&[], "Wrong spf example.org: there is no SPF record"),
     ] {
-        assert!(with_spf(&site, records).starts_with(expected), "{records:?}");
+        assert!(problems_with_spf(&site, records).starts_with(expected), "{records:?}");
     }
 }

@@ -13,8 +13,8 @@ use mail_model::{GroupId, LevelMark, LogIndex, LogPosition};
 use minicbor::{Decode, Encode};
 
 use crate::catalog::Catalog;
-use crate::error::{ArchiveError, Flaw};
-use crate::frame::Front;
+use crate::error::{ArchiveError, FaultKind};
+use crate::frame::FileHeader;
 use crate::key::SealingKey;
 use crate::label::Archive;
 use crate::limits::{LIST_PIECE_BLOBS, LIST_PIECE_BLOBS_MAX};
@@ -30,7 +30,7 @@ pub(crate) type Blob = (LogIndex, PieceName);
 const LIST_ENTRY_BYTES: usize = 24;
 
 #[derive(Encode, Decode)]
-pub(crate) struct Head {
+pub(crate) struct BaseHead {
     /// The level of the state.
     #[n(0)]
     pub(crate) level: LevelMark,
@@ -66,19 +66,19 @@ pub(crate) struct Audit {
     pub(crate) lost_blobs: u64,
 }
 
-impl Head {
+impl BaseHead {
     /// Reads the head of a base snapshot file. With a key, also verifies that a node wrote the file.
     pub(crate) async fn read(archive: &Archive, file: &str, key: Option<&SealingKey>) -> Result<Self, ArchiveError> {
-        let (front, _) = Front::read_whole(archive.place(), file).await?;
-        key.map(|key| front.expect_tag(key)).transpose()?;
-        front.head()
+        let (header, _) = FileHeader::read_whole(archive.destination(), file).await?;
+        key.map(|key| header.expect_tag(key)).transpose()?;
+        header.head()
     }
 }
 
 /// A base snapshot whose blob lists have been read.
 pub(crate) struct Base {
     file: String,
-    pub(crate) head: Head,
+    pub(crate) head: BaseHead,
     /// The blobs, in ascending index order.
     pub(crate) blobs: Vec<Blob>,
 }
@@ -92,16 +92,16 @@ impl Base {
         key: Option<&SealingKey>,
     ) -> Result<Self, ArchiveError> {
         let file = position.file(group);
-        let (head, blobs) = (Head::read(archive, &file, key).await?, Vec::new());
+        let (head, blobs) = (BaseHead::read(archive, &file, key).await?, Vec::new());
         let mut base = Self { file, head, blobs };
         let lists = PieceName::parse_all(&base.head.lists);
         base.expect_pieces(&lists, catalog)?;
         for list in catalog.read(&lists, None).await? {
             base.blobs
-                .extend(list.as_chunks::<LIST_ENTRY_BYTES>().0.iter().map(|listed| {
-                    let (mut listed, mut name) = (&listed[..], PieceName::NONE);
-                    let index = LogIndex(listed.get_u64());
-                    listed.copy_to_slice(&mut name.0);
+                .extend(list.as_chunks::<LIST_ENTRY_BYTES>().0.iter().map(|entry| {
+                    let (mut entry, mut name) = (&entry[..], PieceName::NONE);
+                    let index = LogIndex(entry.get_u64());
+                    entry.copy_to_slice(&mut name.0);
                     (index, name)
                 }));
         }
@@ -111,15 +111,15 @@ impl Base {
     /// The names of all pieces of this base snapshot.
     pub(crate) fn pieces(&self) -> impl Iterator<Item = PieceName> {
         let blobs = self.blobs.iter().map(|(_, name)| *name);
-        let own = [&self.head.rows, &self.head.lists].map(|names| PieceName::parse_all(names));
-        let all = own.into_iter().flatten().chain(blobs);
-        all.filter(|name| *name != PieceName::NONE)
+        let metadata_pieces = [&self.head.rows, &self.head.lists].map(|names| PieceName::parse_all(names));
+        let piece_names = metadata_pieces.into_iter().flatten().chain(blobs);
+        piece_names.filter(|name| *name != PieceName::NONE)
     }
 
     /// The piece that holds a blob, if the state refers to that blob.
     pub(crate) fn blob(&self, index: LogIndex) -> Option<PieceName> {
-        let at = self.blobs.binary_search_by_key(&index, |(index, _)| *index).ok()?;
-        Some(self.blobs[at].1)
+        let position = self.blobs.binary_search_by_key(&index, |(index, _)| *index).ok()?;
+        Some(self.blobs[position].1)
     }
 
     /// Checks that every row piece is in some pack.
@@ -144,7 +144,7 @@ impl Base {
         let present: HashSet<_> = catalog.packs().iter().map(|pack| pack.name.leaf()).collect();
         let absent = self.head.packs.iter().filter(|pack| !present.contains(*pack));
         let packs = absent.map(|pack| format!("packs/{}", pack.escape_debug())).collect();
-        Err(Flaw::LacksPieces { pieces, packs }.into_error(&self.file))
+        Err(FaultKind::LacksPieces { pieces, packs }.into_error(&self.file))
     }
 }
 

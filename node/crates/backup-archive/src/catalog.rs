@@ -7,11 +7,11 @@ use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::GroupId;
 
-use crate::error::{ArchiveError, Fault, Flaw, map_read_error, run_blocking, split_fault};
-use crate::frame::Front;
+use crate::error::{ArchiveError, Fault, FaultKind, map_read_error, run_blocking, split_fault};
+use crate::frame::FileHeader;
 use crate::key::BackupKey;
 use crate::label::Archive;
-use crate::limits::{ARCHIVE_READS_AT_ONCE, READ_ALONG_BYTES_MAX};
+use crate::limits::{ARCHIVE_READ_CONCURRENCY, READ_COALESCE_GAP_BYTES_MAX};
 use crate::names::{FileName, PackName, PieceName};
 use crate::pack::{self, Envelopes, Opener, Slot};
 
@@ -32,11 +32,11 @@ pub(crate) struct Catalog {
     /// For each piece, the latest pack that holds it and its position in that pack.
     pieces: HashMap<PieceName, (usize, usize)>,
     /// The older copies of the few pieces that are stored more than once, oldest first.
-    older: HashMap<PieceName, Vec<(usize, usize)>>,
+    older_copies: HashMap<PieceName, Vec<(usize, usize)>>,
 }
 
 /// The pieces that one request reads, each with its position in the caller's list.
-struct Read {
+struct ReadRequest {
     pack: usize,
     pieces: Vec<(usize, PieceName, Slot)>,
 }
@@ -51,7 +51,7 @@ impl Catalog {
             group,
             packs: Vec::new(),
             pieces: HashMap::new(),
-            older: HashMap::new(),
+            older_copies: HashMap::new(),
         }
     }
 
@@ -61,15 +61,15 @@ impl Catalog {
     /// pack that the first listing missed.
     pub(crate) async fn load(archive: &Archive, group: GroupId) -> Result<Self, ArchiveError> {
         let read = |(name, bytes): (PackName, u64)| async move {
-            let front = Front::read(archive.place(), &name.file(group), bytes).await;
-            split_fault(front.and_then(|front| Pack::from_front(name, bytes, &front))).map(|pack| (name, pack.ok()))
+            let header = FileHeader::read(archive.destination(), &name.file(group), bytes).await;
+            split_fault(header.and_then(|header| Pack::from_header(name, bytes, &header))).map(|pack| (name, pack.ok()))
         };
         let mut packs = BTreeMap::new();
         for _ in 0..2 {
             let mut files = archive.files(group).await?;
             files.retain(|(name, _)| !packs.contains_key(name));
-            let more = stream::iter(files).map(read).buffered(ARCHIVE_READS_AT_ONCE).boxed();
-            packs.extend(more.try_collect::<Vec<_>>().await?);
+            let new_packs = stream::iter(files).map(read).buffered(ARCHIVE_READ_CONCURRENCY).boxed();
+            packs.extend(new_packs.try_collect::<Vec<_>>().await?);
         }
         let mut catalog = Self::empty(archive, group);
         packs.into_values().flatten().for_each(|pack| catalog.add(pack));
@@ -83,9 +83,9 @@ impl Catalog {
 
     /// Adds a pack that is no older than the others.
     pub(crate) fn add(&mut self, pack: Pack) {
-        for (at, (name, _)) in pack.pieces.iter().enumerate() {
-            if let Some(older) = self.pieces.insert(*name, (self.packs.len(), at)) {
-                self.older.entry(*name).or_default().push(older);
+        for (position, (name, _)) in pack.pieces.iter().enumerate() {
+            if let Some(older) = self.pieces.insert(*name, (self.packs.len(), position)) {
+                self.older_copies.entry(*name).or_default().push(older);
             }
         }
         self.packs.push(pack);
@@ -105,32 +105,32 @@ impl Catalog {
     }
 
     fn copies(&self, piece: PieceName) -> impl Iterator<Item = (usize, usize)> {
-        let older = self.older.get(&piece).into_iter().flatten().rev();
+        let older = self.older_copies.get(&piece).into_iter().flatten().rev();
         self.pieces.get(&piece).into_iter().chain(older).copied()
     }
 
     /// Returns the plaintext of pieces, in the order of `names`. If a copy is damaged or missing, tries the next one.
     pub(crate) async fn read(&self, names: &[PieceName], key: Option<&BackupKey>) -> Result<Vec<Bytes>, ArchiveError> {
-        let mut plain = vec![Bytes::new(); names.len()];
+        let mut plaintexts = vec![Bytes::new(); names.len()];
         let (mut remaining, mut faults, mut copy) = (Vec::from_iter(0..names.len()), HashMap::<usize, Fault>::new(), 0);
         while !remaining.is_empty() {
-            let mut wanted = Vec::new();
+            let mut locations = Vec::new();
             for number in remaining.drain(..) {
-                let Some(at) = self.copies(names[number]).nth(copy) else {
-                    let missing = || Flaw::Missing.into_error(&PackName::folder(self.group));
+                let Some(location) = self.copies(names[number]).nth(copy) else {
+                    let missing = || FaultKind::Missing.into_error(&PackName::folder(self.group));
                     return Err(faults.remove(&number).map_or_else(missing, Into::into));
                 };
-                wanted.push((at, number));
+                locations.push((location, number));
             }
-            let fetched = stream::iter(self.plan_reads(wanted)).map(|read| self.fetch(read, key.cloned()));
-            let mut fetched = fetched.buffer_unordered(ARCHIVE_READS_AT_ONCE).boxed();
+            let fetched = stream::iter(self.plan_reads(locations)).map(|read| self.fetch(read, key.cloned()));
+            let mut fetched = fetched.buffer_unordered(ARCHIVE_READ_CONCURRENCY).boxed();
             while let Some(pieces) = fetched.try_next().await? {
                 for (number, piece) in pieces {
                     match piece {
-                        Ok(bytes) => plain[number] = bytes,
+                        Ok(bytes) => plaintexts[number] = bytes,
                         Err(fault) => {
                             // `prune` may have moved a missing copy, so that fault takes precedence: the caller must see it.
-                            if fault.flaw == Flaw::Missing || !faults.contains_key(&number) {
+                            if fault.kind == FaultKind::Missing || !faults.contains_key(&number) {
                                 faults.insert(number, fault);
                             }
                             remaining.push(number);
@@ -140,21 +140,21 @@ impl Catalog {
             }
             copy += 1;
         }
-        Ok(plain)
+        Ok(plaintexts)
     }
 
     /// Plans the read requests for these copies. Nearby pieces of a pack share one request.
-    fn plan_reads(&self, mut wanted: Vec<((usize, usize), usize)>) -> Vec<Read> {
-        wanted.sort_unstable();
-        let mut reads: Vec<Read> = Vec::new();
-        for ((pack, at), number) in wanted {
-            let (name, slot) = self.packs[pack].pieces[at];
+    fn plan_reads(&self, mut locations: Vec<((usize, usize), usize)>) -> Vec<ReadRequest> {
+        locations.sort_unstable();
+        let mut reads: Vec<ReadRequest> = Vec::new();
+        for ((pack, position), number) in locations {
+            let (name, slot) = self.packs[pack].pieces[position];
             let piece = (number, name, slot);
             match reads.last_mut() {
-                Some(read) if read.pack == pack && slot.range().start <= read.end() + READ_ALONG_BYTES_MAX => {
+                Some(read) if read.pack == pack && slot.range().start <= read.end() + READ_COALESCE_GAP_BYTES_MAX => {
                     read.pieces.push(piece);
                 }
-                _ => reads.push(Read {
+                _ => reads.push(ReadRequest {
                     pack,
                     pieces: vec![piece],
                 }),
@@ -163,18 +163,18 @@ impl Catalog {
         reads
     }
 
-    async fn fetch(&self, read: Read, key: Option<BackupKey>) -> Result<Vec<Fetched>, ArchiveError> {
+    async fn fetch(&self, read: ReadRequest, key: Option<BackupKey>) -> Result<Vec<Fetched>, ArchiveError> {
         let pack = &self.packs[read.pack];
         let (file, envelopes) = (pack.name.file(self.group), pack.envelopes.clone());
         let start = read.pieces.first().map_or(0, |(_, _, slot)| slot.range().start);
-        let part = self.archive.place().read(&file, Some(start..read.end())).await;
+        let part = self.archive.destination().read(&file, Some(start..read.end())).await;
         let part = split_fault(part.map_err(|error| map_read_error(&file, error)))?;
         run_blocking(move || {
             let mut opener = Opener::new(&envelopes, key.as_ref())?;
             let mut open = |name, slot: Slot| {
                 let stored = slot.slice_of(part.as_ref().map_err(Fault::clone)?, start);
                 let plain = stored.and_then(|stored| opener.open(name, slot, stored));
-                plain.ok_or_else(|| Flaw::Damaged.in_file(&file))
+                plain.ok_or_else(|| FaultKind::Damaged.in_file(&file))
             };
             let pieces = read.pieces.into_iter();
             Ok(pieces.map(|(number, name, slot)| (number, open(name, slot))).collect())
@@ -184,8 +184,8 @@ impl Catalog {
 }
 
 impl Pack {
-    pub(crate) fn from_front(name: PackName, bytes: u64, front: &Front) -> Result<Self, ArchiveError> {
-        let (envelopes, pieces) = pack::contents(front)?;
+    pub(crate) fn from_header(name: PackName, bytes: u64, header: &FileHeader) -> Result<Self, ArchiveError> {
+        let (envelopes, pieces) = pack::contents(header)?;
         Ok(Self {
             name,
             bytes,
@@ -195,7 +195,7 @@ impl Pack {
     }
 }
 
-impl Read {
+impl ReadRequest {
     fn end(&self) -> u64 {
         self.pieces.last().map_or(0, |(_, _, slot)| slot.range().end)
     }

@@ -15,15 +15,15 @@ use tokio::time::sleep;
 
 use crate::base::{self, Base};
 use crate::catalog::{Catalog, Pack};
-use crate::error::{ArchiveError, Fault, Flaw, run_blocking, split_fault};
-use crate::frame::Front;
+use crate::destination::LABELS;
+use crate::error::{ArchiveError, Fault, FaultKind, run_blocking, split_fault};
+use crate::frame::FileHeader;
 use crate::history::{Gap, History};
 use crate::key::BackupKey;
 use crate::label::{Archive, read_label};
-use crate::limits::{ARCHIVE_READS_AT_ONCE, RECEIPT_TIMEOUT};
+use crate::limits::{ARCHIVE_READ_CONCURRENCY, RECEIPT_TIMEOUT};
 use crate::names::{FileName, PackName, SegmentName};
 use crate::pack::Opener;
-use crate::place::LABELS;
 use crate::receipt::Receipt;
 use crate::segment;
 
@@ -61,24 +61,24 @@ pub async fn check(
         key,
         progress,
         report: CheckReport::default(),
-        expected: BTreeSet::from([GroupId::SYSTEM]),
+        expected_groups: BTreeSet::from([GroupId::SYSTEM]),
     };
     for file in LABELS {
-        check.record_fault(read_label(archive.place(), file).await)?;
+        check.record_fault(read_label(archive.destination(), file).await)?;
     }
     let groups = archive.groups().await?;
     for group in &groups {
-        check.group(*group).await?;
+        check.check_group(*group).await?;
     }
-    for group in check.expected.iter().filter(|group| !groups.contains(group)) {
-        check.report.faults.push(no_base(*group));
+    for group in check.expected_groups.iter().filter(|group| !groups.contains(group)) {
+        check.report.faults.push(missing_base_fault(*group));
     }
     Ok(check.report)
 }
 
-fn no_base(group: GroupId) -> Fault {
-    let (file, flaw) = (LogPosition::folder(group), Flaw::Missing);
-    Fault { file, flaw }
+fn missing_base_fault(group: GroupId) -> Fault {
+    let (file, flaw) = (LogPosition::folder(group), FaultKind::Missing);
+    Fault { file, kind: flaw }
 }
 
 struct Check<'c> {
@@ -87,7 +87,7 @@ struct Check<'c> {
     progress: &'c (dyn Fn(u64) + Sync),
     report: CheckReport,
     /// The groups that some base snapshot lists.
-    expected: BTreeSet<GroupId>,
+    expected_groups: BTreeSet<GroupId>,
 }
 
 impl Check<'_> {
@@ -97,18 +97,18 @@ impl Check<'_> {
             .ok())
     }
 
-    fn count(&mut self, bytes: u64) {
+    fn count_file(&mut self, bytes: u64) {
         (self.report.files, self.report.bytes) = (self.report.files + 1, self.report.bytes + bytes);
         (self.progress)(bytes);
     }
 
-    async fn group(&mut self, group: GroupId) -> Result<(), ArchiveError> {
+    async fn check_group(&mut self, group: GroupId) -> Result<(), ArchiveError> {
         // List in the reverse order of writing, since a node may be adding files concurrently.
         let receipt_files = self.archive.files::<Receipt>(group).await?;
         let bases = self.archive.files::<LogPosition>(group).await?;
         let segments = self.archive.files::<SegmentName>(group).await?;
         let receipts = names(&receipt_files);
-        let listed = History::new(names(&bases), names(&segments)).with_receipts(&receipts);
+        let listed_history = History::new(names(&bases), names(&segments)).with_receipts(&receipts);
 
         let mut catalog = Catalog::empty(self.archive, group);
         let packs = self.archive.files(group).await?;
@@ -117,40 +117,44 @@ impl Check<'_> {
         }
         let segments = self.read_all(group, segments, open_segment).await?;
         self.read_all(group, receipt_files, open_receipt).await?;
-        let bases = self.bases(group, bases, &catalog).await?;
+        let bases = self.check_bases(group, bases, &catalog).await?;
 
         self.report
             .faults
-            .extend(find_missing(group, &listed, &receipts, &bases.gap_ends));
-        let due = segments.iter().filter(|(_, has_receipt)| *has_receipt);
-        let due = due.map(|(name, _)| Receipt::Segment(*name)).chain(bases.receipts);
-        let unlisted = due.filter(|receipt| !receipt.is_covered_by(&receipts));
+            .extend(find_missing(group, &listed_history, &receipts, &bases.gap_ends));
+        let expected_receipts = segments.iter().filter(|(_, has_receipt)| *has_receipt);
+        let expected_receipts = expected_receipts
+            .map(|(name, _)| Receipt::Segment(*name))
+            .chain(bases.receipts);
+        let unlisted = expected_receipts.filter(|receipt| !receipt.is_covered_by(&receipts));
         self.expect_receipts(group, unlisted.collect()).await?;
 
-        let intact = History::new(bases.complete, names(&segments)).with_receipts(&receipts);
+        let intact_history = History::new(bases.complete, names(&segments)).with_receipts(&receipts);
         self.report
             .gaps
-            .extend(intact.gaps().into_iter().map(|gap| (group, gap)));
-        self.report.latest.extend(intact.latest().map(|latest| (group, latest)));
+            .extend(intact_history.gaps().into_iter().map(|gap| (group, gap)));
+        self.report
+            .latest
+            .extend(intact_history.latest().map(|latest| (group, latest)));
         Ok(())
     }
 
-    async fn bases(
+    async fn check_bases(
         &mut self,
         group: GroupId,
         files: Vec<(LogPosition, u64)>,
         catalog: &Catalog,
     ) -> Result<Bases, ArchiveError> {
         if files.is_empty() {
-            self.report.faults.push(no_base(group));
+            self.report.faults.push(missing_base_fault(group));
         }
-        let sealing = self.key.map(BackupKey::sealing_key).transpose()?;
+        let sealing_key = self.key.map(BackupKey::sealing_key).transpose()?;
         let (mut bases, mut latest) = (Bases::default(), None);
         for (position, bytes) in files {
-            self.count(bytes);
-            let base = Base::read(self.archive, catalog, (group, position), sealing.as_ref()).await;
+            self.count_file(bytes);
+            let base = Base::read(self.archive, catalog, (group, position), sealing_key.as_ref()).await;
             let Some(base) = self.record_fault(base)? else { continue };
-            self.expected.extend(&base.head.groups);
+            self.expected_groups.extend(&base.head.groups);
             bases.gap_ends.extend(base.head.ends_gap.then_some(position));
             bases.receipts.extend(base.head.audit.map(|_| Receipt::Base(position)));
             bases
@@ -162,7 +166,7 @@ impl Check<'_> {
             self.report.lost_blobs += lost;
             self.report
                 .faults
-                .push(Flaw::LacksBodies(lost).in_file(&position.file(group)));
+                .push(FaultKind::LacksBodies(lost).in_file(&position.file(group)));
         }
         Ok(bases)
     }
@@ -178,7 +182,7 @@ impl Check<'_> {
         }
         let faults = missing
             .iter()
-            .map(|receipt| Flaw::Missing.in_file(&receipt.file(group)));
+            .map(|receipt| FaultKind::Missing.in_file(&receipt.file(group)));
         self.report.faults.extend(faults);
         Ok(())
     }
@@ -193,13 +197,13 @@ impl Check<'_> {
         let (archive, key) = (self.archive, self.key);
         let read = move |(name, bytes): (N, u64)| async move {
             let file = name.file(group);
-            let opened = match Front::read_whole(archive.place(), &file).await {
-                Ok((front, body)) => {
+            let opened = match FileHeader::read_whole(archive.destination(), &file).await {
+                Ok((header, body)) => {
                     let key = key.cloned();
                     let file = File {
                         name,
                         bytes,
-                        front,
+                        header,
                         body,
                         key,
                     };
@@ -209,10 +213,10 @@ impl Check<'_> {
             };
             Ok::<_, ArchiveError>((bytes, opened))
         };
-        let mut read = stream::iter(files).map(read).buffered(ARCHIVE_READS_AT_ONCE).boxed();
+        let mut read = stream::iter(files).map(read).buffered(ARCHIVE_READ_CONCURRENCY).boxed();
         let mut intact = Vec::new();
         while let Some((bytes, opened)) = read.try_next().await? {
-            self.count(bytes);
+            self.count_file(bytes);
             intact.extend(self.record_fault(opened)?);
         }
         Ok(intact)
@@ -238,19 +242,19 @@ fn names<N: Copy, T>(files: &[(N, T)]) -> Vec<N> {
 struct File<N> {
     name: N,
     bytes: u64,
-    front: Front,
+    header: FileHeader,
     body: Bytes,
     key: Option<BackupKey>,
 }
 
 fn open_pack(file: File<PackName>) -> Result<Pack, ArchiveError> {
-    let pack = Pack::from_front(file.name, file.bytes, &file.front)?;
+    let pack = Pack::from_header(file.name, file.bytes, &file.header)?;
     if file.key.is_some() {
-        let (mut opener, start) = (Opener::new(&pack.envelopes, file.key.as_ref())?, file.front.body().0);
+        let (mut opener, start) = (Opener::new(&pack.envelopes, file.key.as_ref())?, file.header.body().0);
         for (name, slot) in &pack.pieces {
             let stored = slot.slice_of(&file.body, start as u64);
             let plain = stored.and_then(|stored| opener.open(*name, *slot, stored));
-            plain.ok_or_else(|| file.front.damaged())?;
+            plain.ok_or_else(|| file.header.damaged_error())?;
         }
     }
     Ok(pack)
@@ -259,50 +263,61 @@ fn open_pack(file: File<PackName>) -> Result<Pack, ArchiveError> {
 /// Verifies a segment. Returns its name and whether it should have a receipt.
 fn open_segment(file: File<SegmentName>) -> Result<(SegmentName, bool), ArchiveError> {
     if let Some(key) = &file.key {
-        segment::open(&file.front, &file.body, key)?;
+        segment::open(&file.header, &file.body, key)?;
     }
-    Ok((file.name, segment::has_receipt(&file.front)?))
+    Ok((file.name, segment::has_receipt(&file.header)?))
 }
 
 fn open_receipt(file: File<Receipt>) -> Result<(), ArchiveError> {
     file.key
-        .map_or(Ok(()), |key| file.front.expect_tag(&key.sealing_key()?))
+        .map_or(Ok(()), |key| file.header.expect_tag(&key.sealing_key()?))
 }
 
 /// Finds missing files and entries from the names of a group's files and receipts.
-fn find_missing(group: GroupId, listed: &History, receipts: &[Receipt], gap_ends: &[LogPosition]) -> Vec<Fault> {
-    let present: HashSet<_> = Receipt::expected_for(listed).collect();
-    let holes = listed
+fn find_missing(group: GroupId, history: &History, receipts: &[Receipt], gap_ends: &[LogPosition]) -> Vec<Fault> {
+    let present: HashSet<_> = Receipt::expected_for(history).collect();
+    let holes = history
         .gaps()
         .into_iter()
-        .filter_map(|gap| missing_range(listed, gap, gap_ends));
+        .filter_map(|gap| missing_range(history, gap, gap_ends));
     let mut holes = Vec::from_iter(holes);
     let last = present.iter().map(|file| file.entry()).max();
-    if let Some((last, written)) = last.zip(listed.last_written()).filter(|(last, written)| last < written) {
-        holes.push((last.index.0.saturating_add(1), written.index.0));
+    if let Some((last, last_written_entry)) = last
+        .zip(history.last_written())
+        .filter(|(last, last_written_entry)| last < last_written_entry)
+    {
+        holes.push((last.index.0.saturating_add(1), last_written_entry.index.0));
     }
     holes.retain(|(first, last)| first <= last);
-    let stalled = listed.latest().filter(|latest| listed.is_stalled_after(*latest));
-    let flaws = holes.iter().map(|&(first, last)| Flaw::LacksEntries { first, last });
-    let flaws = flaws.chain(stalled.map(|latest| Flaw::EndsEarly(latest.entry.index.0)));
+    let stalled = history.latest().filter(|latest| history.is_stalled_after(*latest));
+    let flaws = holes
+        .iter()
+        .map(|&(first, last)| FaultKind::LacksEntries { first, last });
+    let flaws = flaws.chain(stalled.map(|latest| FaultKind::EndsEarly(latest.entry.index.0)));
     let mut faults = Vec::from_iter(flaws.map(|flaw| flaw.in_file(&SegmentName::folder(group))));
 
     // `prune` deletes the log together with the base snapshots. So if the log begins before the oldest base snapshot, an older
     // base snapshot has been lost.
-    let starts = listed.segments().iter().map(|segment| segment.after);
-    let oldest = starts.chain(listed.bases().first().map(|base| base.entry)).min();
+    let starts = history.segments().iter().map(|segment| segment.after);
+    let oldest = starts.chain(history.bases().first().map(|base| base.entry)).min();
     let is_in_hole = |receipt: &Receipt| {
         let has_end = |(first, last): &(u64, u64)| (first..=last).contains(&&receipt.entry().index.0);
         matches!(receipt, Receipt::Segment(_)) && holes.iter().any(has_end)
     };
     // In release 0.11.0, `prune` does not delete receipts.
     let is_pruned = |receipt: &Receipt| match receipt {
-        Receipt::Segment(_) => listed.bases().first().is_some_and(|base| receipt.is_before(base.entry)),
+        Receipt::Segment(_) => history
+            .bases()
+            .first()
+            .is_some_and(|base| receipt.is_before(base.entry)),
         Receipt::Base(_) | Receipt::Stall(_) => oldest.is_some_and(|oldest| receipt.is_before(oldest)),
     };
     let is_missing = |receipt: &&Receipt| !present.contains(*receipt) && !is_pruned(receipt) && !is_in_hole(receipt);
-    let missing = receipts.iter().filter(is_missing).filter_map(|one| one.subject(group));
-    faults.extend(missing.map(|file| Flaw::Missing.in_file(&file)));
+    let missing = receipts
+        .iter()
+        .filter(is_missing)
+        .filter_map(|one| one.subject_file(group));
+    faults.extend(missing.map(|file| FaultKind::Missing.in_file(&file)));
     faults
 }
 
@@ -314,8 +329,8 @@ fn missing_range(history: &History, gap: Gap, gap_ends: &[LogPosition]) -> Optio
     if next_base.is_some_and(|base| gap_ends.contains(base)) {
         return None;
     }
-    let later = history.segments().iter().filter(|segment| segment.last.entry > end);
-    let starts = later
+    let later_segments = history.segments().iter().filter(|segment| segment.last.entry > end);
+    let starts = later_segments
         .map(|segment| segment.after)
         .chain(next_base.map(|base| base.entry));
     Some((end.index.0.saturating_add(1), starts.min()?.index.0))

@@ -2,15 +2,15 @@
 
 use mail_model::{GroupId, LevelMark};
 
+use crate::destination::{DestinationError, DestinationErrorKind};
 use crate::key::KeyId;
-use crate::place::{PlaceError, PlaceErrorKind};
 
 /// The error of an archive operation.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ArchiveError {
     /// An operation on the backup destination failed. A retry may succeed.
     #[error(transparent)]
-    Place(#[from] PlaceError),
+    Place(#[from] DestinationError),
     /// A file is missing, damaged or incomplete.
     #[error(transparent)]
     Fault(#[from] Fault),
@@ -43,7 +43,9 @@ pub enum ArchiveError {
         oldest_ms: Option<u64>,
     },
     /// Files disappeared while they were being read. The error says nothing about what the archive contains.
-    #[error("files of the archive disappeared while they were being read: is its disk still mounted, or was that time pruned?")]
+    #[error(
+        "files of the archive disappeared while they were being read: is its disk still mounted, or was that time pruned?"
+    )]
     Gone,
     /// Another base snapshot of the same state already has the name that the new one needs.
     #[error("{0} exists with other contents")]
@@ -55,17 +57,17 @@ pub enum ArchiveError {
 
 /// A problem with one file.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{file} {flaw}")]
+#[error("{file} {kind}")]
 pub struct Fault {
     /// The file's name in the backup destination, or its folder if the name of a missing file is unknown.
     pub file: String,
     /// What is wrong.
-    pub flaw: Flaw,
+    pub kind: FaultKind,
 }
 
 /// The kind of a [`Fault`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Flaw {
+pub enum FaultKind {
     /// The file does not exist.
     #[error("is missing")]
     Missing,
@@ -111,7 +113,7 @@ fn describe_missing_packs(packs: &[String]) -> String {
     }
 }
 
-impl Flaw {
+impl FaultKind {
     /// Returns the error for a file that has this kind of fault.
     pub(crate) fn into_error(self, file: &str) -> ArchiveError {
         self.in_file(file).into()
@@ -120,14 +122,14 @@ impl Flaw {
     /// Like `into_error`, but returns a [`Fault`].
     pub(crate) fn in_file(self, file: &str) -> Fault {
         let file = file.to_owned();
-        Fault { file, flaw: self }
+        Fault { file, kind: self }
     }
 }
 
 /// Converts an error from reading a file that should exist.
-pub(crate) fn map_read_error(file: &str, error: PlaceError) -> ArchiveError {
+pub(crate) fn map_read_error(file: &str, error: DestinationError) -> ArchiveError {
     match error.kind {
-        PlaceErrorKind::NotFound => Flaw::Missing.into_error(file),
+        DestinationErrorKind::NotFound => FaultKind::Missing.into_error(file),
         _ => error.into(),
     }
 }
@@ -143,8 +145,8 @@ pub(crate) fn split_fault<T>(outcome: Result<T, ArchiveError>) -> Result<Result<
 
 /// Runs hashing, compression and encryption on a blocking thread, so that they delay no client.
 pub(crate) async fn run_blocking<T: Send + 'static>(
-    work: impl FnOnce() -> Result<T, ArchiveError> + Send + 'static,
+    task: impl FnOnce() -> Result<T, ArchiveError> + Send + 'static,
 ) -> Result<T, ArchiveError> {
-    let done = tokio::task::spawn_blocking(work).await;
-    done.map_err(|_| ArchiveError::Failed("an archive task"))?
+    let joined = tokio::task::spawn_blocking(task).await;
+    joined.map_err(|_| ArchiveError::Failed("an archive task"))?
 }

@@ -15,10 +15,10 @@
 use bytes::{BufMut, Bytes};
 use minicbor::{Decode, Encode};
 
-use crate::error::{ArchiveError, Flaw, map_read_error};
+use crate::destination::{Destination, DestinationErrorKind};
+use crate::error::{ArchiveError, FaultKind, map_read_error};
 use crate::key::SealingKey;
 use crate::limits::ARCHIVE_FILE_BYTES_MAX;
-use crate::place::{Place, PlaceErrorKind};
 
 const MAGIC: &[u8; 8] = b"holdfast";
 const VERSION: u8 = 1;
@@ -57,10 +57,10 @@ pub(crate) fn encode(
 }
 
 /// Adds a file to a backup destination. Returns false if the name already exists.
-pub(crate) async fn create(place: &dyn Place, file: &str, bytes: Bytes) -> Result<bool, ArchiveError> {
-    match place.create(file, bytes).await {
+pub(crate) async fn create(destination: &dyn Destination, file: &str, bytes: Bytes) -> Result<bool, ArchiveError> {
+    match destination.create(file, bytes).await {
         Ok(()) => Ok(true),
-        Err(error) if error.kind == PlaceErrorKind::Exists => Ok(false),
+        Err(error) if error.kind == DestinationErrorKind::Exists => Ok(false),
         Err(error) => Err(error.into()),
     }
 }
@@ -68,17 +68,17 @@ pub(crate) async fn create(place: &dyn Place, file: &str, bytes: Bytes) -> Resul
 /// Writes a file to a backup destination, and returns the number of bytes added. A file's name determines its contents, so an
 /// existing file is accepted if it is intact and has the tag of `key`.
 pub(crate) async fn put(
-    place: &dyn Place,
+    destination: &dyn Destination,
     file: &str,
     bytes: Bytes,
     key: Option<&SealingKey>,
 ) -> Result<u64, ArchiveError> {
     let len = bytes.len() as u64;
-    if create(place, file, bytes).await? {
+    if create(destination, file, bytes).await? {
         return Ok(len);
     }
-    let (front, _) = Front::read_whole(place, file).await?;
-    key.map(|key| front.expect_tag(key)).transpose()?;
+    let (header, _) = FileHeader::read_whole(destination, file).await?;
+    key.map(|key| header.expect_tag(key)).transpose()?;
     Ok(0)
 }
 
@@ -88,17 +88,17 @@ fn hash_with_name(file: &str, bytes: &[u8]) -> blake3::Hash {
 }
 
 /// The verified header of a file.
-pub(crate) struct Front {
+pub(crate) struct FileHeader {
     file: String,
     bytes: Bytes,
     body_len: usize,
 }
 
-impl Front {
+impl FileHeader {
     /// Reads only the header. `file_len` is the file's size from a listing.
-    pub(crate) async fn read(place: &dyn Place, file: &str, file_len: u64) -> Result<Self, ArchiveError> {
+    pub(crate) async fn read(destination: &dyn Destination, file: &str, file_len: u64) -> Result<Self, ArchiveError> {
         let read = |len: usize| async move {
-            let bytes = place.read(file, Some(0..file_len.min(len as u64))).await;
+            let bytes = destination.read(file, Some(0..file_len.min(len as u64))).await;
             bytes.map_err(|error| map_read_error(file, error))
         };
         let start = if file_len > 0 {
@@ -106,13 +106,13 @@ impl Front {
         } else {
             Bytes::new()
         };
-        let (front_len, _) = lengths(file, &start, file_len)?;
-        Self::parse(file, &read(front_len).await?, file_len)
+        let (header_len, _) = lengths(file, &start, file_len)?;
+        Self::parse(file, &read(header_len).await?, file_len)
     }
 
     /// Reads and verifies a whole file. Returns its header and its body.
-    pub(crate) async fn read_whole(place: &dyn Place, file: &str) -> Result<(Self, Bytes), ArchiveError> {
-        let bytes = place
+    pub(crate) async fn read_whole(destination: &dyn Destination, file: &str) -> Result<(Self, Bytes), ArchiveError> {
+        let bytes = destination
             .read(file, None)
             .await
             .map_err(|error| map_read_error(file, error))?;
@@ -121,27 +121,27 @@ impl Front {
 
     /// Like `read_whole`, for bytes that are already in memory.
     pub(crate) fn parse_whole(file: &str, bytes: &Bytes) -> Result<(Self, Bytes), ArchiveError> {
-        let front = Self::parse(file, bytes, bytes.len() as u64)?;
-        let body = bytes.slice(front.bytes.len()..);
-        match blake3::hash(&body) == *front.hash(0) {
-            true => Ok((front, body)),
-            false => Err(Flaw::Damaged.into_error(file)),
+        let header = Self::parse(file, bytes, bytes.len() as u64)?;
+        let body = bytes.slice(header.bytes.len()..);
+        match blake3::hash(&body) == *header.hash(0) {
+            true => Ok((header, body)),
+            false => Err(FaultKind::Damaged.into_error(file)),
         }
     }
 
     fn parse(file: &str, start: &Bytes, file_len: u64) -> Result<Self, ArchiveError> {
-        let (front_len, body_len) = lengths(file, start, file_len)?;
-        if start.len() < front_len {
-            return Err(Flaw::CutOff(start.len() as u64).into_error(file));
+        let (header_len, body_len) = lengths(file, start, file_len)?;
+        if start.len() < header_len {
+            return Err(FaultKind::CutOff(start.len() as u64).into_error(file));
         }
-        let (file, bytes) = (file.to_owned(), start.slice(..front_len));
-        let front = Self { file, bytes, body_len };
-        if front.hash_before(2) != *front.hash(2) {
-            return Err(front.damaged());
+        let (file, bytes) = (file.to_owned(), start.slice(..header_len));
+        let header = Self { file, bytes, body_len };
+        if header.hash_before(2) != *header.hash(2) {
+            return Err(header.damaged_error());
         }
-        match front.bytes[MAGIC.len()] {
-            VERSION => Ok(front),
-            _ => Err(ArchiveError::Newer(front.file)),
+        match header.bytes[MAGIC.len()] {
+            VERSION => Ok(header),
+            _ => Err(ArchiveError::Newer(header.file)),
         }
     }
 
@@ -159,14 +159,14 @@ impl Front {
     }
 
     pub(crate) fn head<T: for<'b> Decode<'b, ()>>(&self) -> Result<T, ArchiveError> {
-        minicbor::decode(&self.bytes[HEAD_OFFSET..self.hash_offset(0)]).map_err(|_| self.damaged())
+        minicbor::decode(&self.bytes[HEAD_OFFSET..self.hash_offset(0)]).map_err(|_| self.damaged_error())
     }
 
     /// Checks that the writer of the file had this key.
     pub(crate) fn expect_tag(&self, key: &SealingKey) -> Result<(), ArchiveError> {
         match key.tag_of(&self.hash_before(1)) == *self.hash(1) {
             true => Ok(()),
-            false => Err(Flaw::Forged.into_error(&self.file)),
+            false => Err(FaultKind::Forged.into_error(&self.file)),
         }
     }
 
@@ -175,28 +175,28 @@ impl Front {
         (self.bytes.len(), self.body_len)
     }
 
-    pub(crate) fn damaged(&self) -> ArchiveError {
-        Flaw::Damaged.into_error(&self.file)
+    pub(crate) fn damaged_error(&self) -> ArchiveError {
+        FaultKind::Damaged.into_error(&self.file)
     }
 }
 
 /// Returns the lengths of header and body, and checks that they add up to `file_len`.
 fn lengths(file: &str, start: &[u8], file_len: u64) -> Result<(usize, usize), ArchiveError> {
     let Some((fields, checksum)) = start.get(..HEAD_OFFSET).map(|start| start.split_at(LENGTHS_END)) else {
-        return Err(Flaw::CutOff(start.len() as u64).into_error(file));
+        return Err(FaultKind::CutOff(start.len() as u64).into_error(file));
     };
     if !fields.starts_with(MAGIC) || !blake3::hash(fields).as_bytes().starts_with(checksum) {
-        return Err(Flaw::Damaged.into_error(file));
+        return Err(FaultKind::Damaged.into_error(file));
     }
     let number = |at: usize| u32::from_be_bytes(std::array::from_fn(|byte| fields[at + byte])) as usize;
-    let (front_len, body_len) = (
+    let (header_len, body_len) = (
         HEAD_OFFSET + number(LENGTHS_END - 8) + 3 * HASH_BYTES,
         number(LENGTHS_END - 4),
     );
-    match (front_len + body_len) as u64 {
-        len if len > file_len => Err(Flaw::CutOff(file_len).into_error(file)),
-        len if len < file_len || len > ARCHIVE_FILE_BYTES_MAX as u64 => Err(Flaw::Damaged.into_error(file)),
-        _ => Ok((front_len, body_len)),
+    match (header_len + body_len) as u64 {
+        len if len > file_len => Err(FaultKind::CutOff(file_len).into_error(file)),
+        len if len < file_len || len > ARCHIVE_FILE_BYTES_MAX as u64 => Err(FaultKind::Damaged.into_error(file)),
+        _ => Ok((header_len, body_len)),
     }
 }
 
@@ -205,10 +205,10 @@ mod tests {
     use super::*;
     use crate::key::BackupKey;
 
-    fn flaw(file: &str, bytes: &[u8]) -> Option<Flaw> {
-        match Front::parse_whole(file, &Bytes::copy_from_slice(bytes)) {
+    fn flaw(file: &str, bytes: &[u8]) -> Option<FaultKind> {
+        match FileHeader::parse_whole(file, &Bytes::copy_from_slice(bytes)) {
             Ok(_) => None,
-            Err(ArchiveError::Fault(fault)) => Some(fault.flaw),
+            Err(ArchiveError::Fault(fault)) => Some(fault.kind),
             Err(error) => panic!("{error}"),
         }
     }
@@ -216,24 +216,24 @@ mod tests {
     #[test]
     fn corruption_and_truncation_are_detected_and_distinguished() {
         let key = BackupKey::generate().sealing_key().unwrap();
-        let whole = encode("a", &"head", b"body", Some(&key)).unwrap();
-        assert_eq!(flaw("a", &whole), None);
-        assert_eq!(flaw("b", &whole), Some(Flaw::Damaged), "it was renamed");
-        assert_eq!(flaw("a", &[&whole[..], b"x"].concat()), Some(Flaw::Damaged));
-        for at in 0..whole.len() {
-            let mut changed = whole.to_vec();
-            changed[at] ^= 2;
-            assert_eq!(flaw("a", &changed), Some(Flaw::Damaged), "{at}");
-            assert_eq!(flaw("a", &whole[..at]), Some(Flaw::CutOff(at as u64)));
+        let encoded = encode("a", &"head", b"body", Some(&key)).unwrap();
+        assert_eq!(flaw("a", &encoded), None);
+        assert_eq!(flaw("b", &encoded), Some(FaultKind::Damaged), "it was renamed");
+        assert_eq!(flaw("a", &[&encoded[..], b"x"].concat()), Some(FaultKind::Damaged));
+        for offset in 0..encoded.len() {
+            let mut changed = encoded.to_vec();
+            changed[offset] ^= 2;
+            assert_eq!(flaw("a", &changed), Some(FaultKind::Damaged), "{offset}");
+            assert_eq!(flaw("a", &encoded[..offset]), Some(FaultKind::CutOff(offset as u64)));
         }
     }
 
     #[test]
     fn tag_cannot_be_forged_without_the_key() {
         let [key, other] = [(); 2].map(|()| BackupKey::generate().sealing_key().unwrap());
-        for (by, expected) in [(Some(&key), true), (Some(&other), false), (None, false)] {
-            let (front, _) = Front::parse_whole("a", &encode("a", &1, b"", by).unwrap()).unwrap();
-            assert_eq!(front.expect_tag(&key).is_ok(), expected);
+        for (signing_key, expected) in [(Some(&key), true), (Some(&other), false), (None, false)] {
+            let (header, _) = FileHeader::parse_whole("a", &encode("a", &1, b"", signing_key).unwrap()).unwrap();
+            assert_eq!(header.expect_tag(&key).is_ok(), expected);
         }
     }
 }

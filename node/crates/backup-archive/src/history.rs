@@ -57,7 +57,7 @@ pub struct Step {
     /// The segment. Its first entries may already be applied.
     pub segment: SegmentName,
     /// The index of the segment's last entry that is on the route.
-    pub upto: LogIndex,
+    pub last_index: LogIndex,
 }
 
 /// A segment that is reachable from a base snapshot.
@@ -67,12 +67,12 @@ struct ReachableSegment {
     from: EntryId,
     base: LogPosition,
     /// Index of the earlier reachable segment that contains the entry `from`; `None` if the base snapshot contains it.
-    before: Option<usize>,
+    predecessor: Option<usize>,
 }
 
 impl ReachableSegment {
     fn leads_to(&self, entry: EntryId) -> bool {
-        self.segment.has(entry) && self.from.index <= entry.index
+        self.segment.contains(entry) && self.from.index <= entry.index
     }
 }
 
@@ -124,7 +124,7 @@ impl History {
     }
 
     /// Excludes a damaged or incomplete base snapshot.
-    pub(crate) fn forget_base(&mut self, base: LogPosition) {
+    pub(crate) fn exclude_base(&mut self, base: LogPosition) {
         self.bases.retain(|other| *other != base);
         self.last_written = self.last_written.max(Some(base.entry));
     }
@@ -132,7 +132,8 @@ impl History {
     /// Excludes everything after an entry, so that files added later do not change the route to it.
     pub(crate) fn end_at(&mut self, entry: EntryId) {
         self.bases.retain(|base| base.entry <= entry);
-        self.segments.retain(|one| one.last.entry <= entry || one.has(entry));
+        self.segments
+            .retain(|segment| segment.last.entry <= entry || segment.contains(entry));
     }
 
     /// The latest state that can be restored.
@@ -147,17 +148,20 @@ impl History {
 
     /// Returns the route to the state at `moment_ms`, in milliseconds since 1970. `None` if no base snapshot is that old.
     #[must_use]
-    pub fn at(&self, moment_ms: u64) -> Option<Route> {
+    pub fn route_at(&self, moment_ms: u64) -> Option<Route> {
         let latest_base = *self.bases.iter().rfind(|base| base.time_ms <= moment_ms)?;
         let reached = self.reachable_segments(moment_ms);
         let (mut base, mut end, mut steps) = (latest_base, latest_base, Vec::new());
         if let Some(last) = reached.last().filter(|last| last.segment.last > latest_base) {
             (base, end) = (last.base, last.segment.last);
             let (mut next, mut upto) = (Some(last), end.entry.index);
-            while let Some(one) = next {
-                let segment = one.segment;
-                steps.push(Step { segment, upto });
-                (next, upto) = (one.before.map(|before| &reached[before]), one.from.index);
+            while let Some(current) = next {
+                let segment = current.segment;
+                steps.push(Step {
+                    segment,
+                    last_index: upto,
+                });
+                (next, upto) = (current.predecessor.map(|before| &reached[before]), current.from.index);
             }
             steps.reverse();
         }
@@ -188,8 +192,13 @@ impl History {
     /// The oldest base snapshot that is needed to restore any state from `moment_ms` onwards.
     pub(crate) fn oldest_needed(&self, moment_ms: u64) -> Option<LogPosition> {
         let reached = self.reachable_segments(u64::MAX);
-        let later = reached.iter().filter(|one| one.segment.last.time_ms > moment_ms);
-        later.map(|one| one.base).chain([self.at(moment_ms)?.base]).min()
+        let later = reached
+            .iter()
+            .filter(|reachable| reachable.segment.last.time_ms > moment_ms);
+        later
+            .map(|reachable| reachable.base)
+            .chain([self.route_at(moment_ms)?.base])
+            .min()
     }
 
     /// Returns the segments that are reachable using only base snapshots and entries up to `moment_ms`, in ascending order. Each
@@ -197,21 +206,22 @@ impl History {
     fn reachable_segments(&self, moment_ms: u64) -> Vec<ReachableSegment> {
         let mut reached: Vec<ReachableSegment> = Vec::new();
         for &segment in self.segments.iter().filter(|segment| segment.first_ms <= moment_ms) {
-            let upto = self.bases.partition_point(|base| base.entry <= segment.last.entry);
-            let near = self.bases[..upto].iter().rev();
-            let mut near = near.take_while(|base| base.entry >= segment.after);
-            let on_base = near.find(|base| base.time_ms <= moment_ms && segment.follows(base.entry));
-            let start = on_base.map(|base| (base.entry, *base, None)).or_else(|| {
-                let near = reached.iter().enumerate().rev();
-                let mut near = near.take_while(|(_, one)| one.segment.last.entry >= segment.after);
-                let (before, one) = near.find(|(_, one)| one.leads_to(segment.after))?;
-                Some((segment.after, one.base, Some(before)))
+            let bases_end = self.bases.partition_point(|base| base.entry <= segment.last.entry);
+            let candidates = self.bases[..bases_end].iter().rev();
+            let mut candidates = candidates.take_while(|base| base.entry >= segment.after);
+            let start_base = candidates.find(|base| base.time_ms <= moment_ms && segment.follows(base.entry));
+            let start = start_base.map(|base| (base.entry, *base, None)).or_else(|| {
+                let candidates = reached.iter().enumerate().rev();
+                let mut candidates =
+                    candidates.take_while(|(_, reachable)| reachable.segment.last.entry >= segment.after);
+                let (before, reachable) = candidates.find(|(_, reachable)| reachable.leads_to(segment.after))?;
+                Some((segment.after, reachable.base, Some(before)))
             });
             reached.extend(start.map(|(from, base, before)| ReachableSegment {
                 segment,
                 from,
                 base,
-                before,
+                predecessor: before,
             }));
         }
         reached
@@ -219,15 +229,19 @@ impl History {
 
     /// The gap after a state, if later files were written and none of them continues from that state.
     fn gap_after(&self, end: LogPosition, reached: &[ReachableSegment]) -> Option<Gap> {
-        let segments = &self.segments[self.segments.partition_point(|one| one.last.entry <= end.entry)..];
+        let segments = &self.segments[self
+            .segments
+            .partition_point(|candidate| candidate.last.entry <= end.entry)..];
         let bases = &self.bases[self.bases.partition_point(|base| base.entry <= end.entry)..];
         let is_last = segments.is_empty() && bases.is_empty() && self.last_written <= Some(end.entry);
-        if is_last || segments.iter().any(|one| one.follows(end.entry)) {
+        if is_last || segments.iter().any(|candidate| candidate.follows(end.entry)) {
             return None;
         }
         // After a recovery the log may continue from an earlier entry.
-        let forks = reached.iter().filter(|one| one.segment.last.entry > end.entry);
-        let forks = forks.map(|one| one.segment.first_ms.max(one.base.time_ms));
+        let forks = reached
+            .iter()
+            .filter(|candidate| candidate.segment.last.entry > end.entry);
+        let forks = forks.map(|candidate| candidate.segment.first_ms.max(candidate.base.time_ms));
         Some(Gap {
             after: end,
             until_ms: bases.iter().map(|base| base.time_ms).chain(forks).min(),
@@ -264,8 +278,8 @@ mod tests {
 
     /// The index of the base snapshot, followed by the index of the last entry of each step.
     fn route_indexes(history: &History, moment_ms: u64) -> Vec<u64> {
-        let route = history.at(moment_ms).unwrap();
-        let steps = route.steps.iter().map(|step| step.upto.0);
+        let route = history.route_at(moment_ms).unwrap();
+        let steps = route.steps.iter().map(|step| step.last_index.0);
         [route.base.entry.index.0].into_iter().chain(steps).collect()
     }
 
@@ -274,7 +288,7 @@ mod tests {
         let log = [(10, 20), (20, 40), (25, 30), (30, 50), (50, 60)];
         let log = log.map(|(after, last)| segment((1, after), (1, last)));
         let history = History::new(vec![state(1, 10), state(1, 45)], log.into());
-        assert_eq!(history.at(9), None);
+        assert_eq!(history.route_at(9), None);
         assert_eq!(route_indexes(&history, 10), [10]);
         assert_eq!(route_indexes(&history, 22), [10, 20, 40]);
         assert_eq!(route_indexes(&history, 44), [10, 20, 30, 50]);
@@ -292,13 +306,13 @@ mod tests {
         let term_of = |index: u64| 1 + index / 20;
         let state_at = |index| state(term_of(index), index);
         for seed in 0..300 {
-            let mut dice = SmallRng::seed_from_u64(seed);
-            let bases: Vec<u64> = (0..3).map(|_| dice.random_range(0..60)).collect();
+            let mut rng = SmallRng::seed_from_u64(seed);
+            let bases: Vec<u64> = (0..3).map(|_| rng.random_range(0..60)).collect();
             let span = |_| {
-                let after = dice.random_range(0..59);
+                let after = rng.random_range(0..59);
                 (
                     after,
-                    (after + dice.random_range(1..12)).min(term_of(after + 1) * 20 - 1),
+                    (after + rng.random_range(1..12)).min(term_of(after + 1) * 20 - 1),
                 )
             };
             let spans: Vec<(u64, u64)> = (0..25).map(span).collect();
@@ -306,16 +320,18 @@ mod tests {
                 .iter()
                 .map(|&(after, last)| segment((term_of(after), after), (term_of(last), last)));
             let history = History::new(bases.iter().copied().map(state_at).collect(), log.collect());
-            let mut known: Option<u64> = None;
+            let mut expected_end: Option<u64> = None;
             for index in 0..60 {
                 let is_logged = spans.iter().any(|(after, last)| (after + 1..=*last).contains(&index));
-                if bases.contains(&index) || is_logged && known.is_some_and(|known| known + 1 == index) {
-                    known = Some(index);
+                if bases.contains(&index)
+                    || is_logged && expected_end.is_some_and(|expected_end| expected_end + 1 == index)
+                {
+                    expected_end = Some(index);
                 }
-                let reached = history.at(state_at(index).time_ms).map(|route| {
+                let reached = history.route_at(state_at(index).time_ms).map(|route| {
                     let follow = |at: u64, step: &Step| {
                         assert!(step.segment.follows(state_at(at).entry), "seed {seed}: {route:?}");
-                        step.upto.0
+                        step.last_index.0
                     };
                     let end = route.steps.iter().fold(route.base.entry.index.0, follow).min(index);
                     let has_later = bases
@@ -325,7 +341,7 @@ mod tests {
                     assert_eq!(route.gap.is_some(), end < index && has_later, "seed {seed}, {index}");
                     end
                 });
-                assert_eq!(reached, known, "seed {seed}, {index}");
+                assert_eq!(reached, expected_end, "seed {seed}, {index}");
             }
         }
     }
@@ -349,10 +365,10 @@ mod tests {
             let history = History::new(bases.into_iter().map(|at| state(1, at)).collect(), log.clone());
             let after = state(1, 20);
             assert_eq!(history.gaps(), [Gap { after, until_ms }]);
-            assert_eq!(history.at(20).unwrap().gap, None);
-            assert_eq!(history.at(34).unwrap().gap, Some(Gap { after, until_ms }));
+            assert_eq!(history.route_at(20).unwrap().gap, None);
+            assert_eq!(history.route_at(34).unwrap().gap, Some(Gap { after, until_ms }));
             assert_eq!(route_indexes(&history, 34), [10, 20]);
-            assert_eq!(history.at(36).unwrap().gap.is_some(), until_ms.is_none());
+            assert_eq!(history.route_at(36).unwrap().gap.is_some(), until_ms.is_none());
         }
     }
 

@@ -27,8 +27,8 @@ use crate::names::PieceName;
 const TEXT_PREFIX: &str = "holdfast-backup-key-1:";
 const FILE_KEY_INFO: &[u8] = b"holdfast archive 1: key of a file";
 /// Lengths of a public key on each curve.
-const X25519_POINT: usize = 32;
-const P256_POINT: usize = 65;
+const X25519_POINT_BYTES: usize = 32;
+const P256_POINT_BYTES: usize = 65;
 
 /// The key that decrypts an archive. Only `to_string` reveals it.
 #[derive(Clone, PartialEq, Eq)]
@@ -62,11 +62,11 @@ impl BackupKey {
     /// # Errors
     /// [`ArchiveError::Failed`], if the crypto library fails.
     pub fn sealing_key(&self) -> Result<SealingKey, ArchiveError> {
-        let private = PrivateKey::from_private_key(&X25519, &self.private()).ok();
+        let private = PrivateKey::from_private_key(&X25519, &self.private_key()).ok();
         let public = private.and_then(|private| private.compute_public_key().ok()?.as_ref().try_into().ok());
         Ok(SealingKey {
             public: public.ok_or(ArchiveError::Failed("deriving a key"))?,
-            naming: blake3::derive_key("holdfast 2026-12 names in an archive", &self.0),
+            naming_key: blake3::derive_key("holdfast 2026-12 names in an archive", &self.0),
         })
     }
 
@@ -84,7 +84,10 @@ impl BackupKey {
     pub fn open_by_authority(cluster: ClusterId, private: &[u8], sealed: &[u8]) -> Option<Self> {
         let private = PrivateKey::from_private_key_der(&ECDH_P256, private).ok()?;
         let scalar: EcPrivateKeyBin<'_> = private.as_be_bytes().ok()?;
-        let (suite, sealed) = (DH_KEM_P256_HKDF_SHA256_AES_256, sealed.split_at_checked(P256_POINT)?);
+        let (suite, sealed) = (
+            DH_KEM_P256_HKDF_SHA256_AES_256,
+            sealed.split_at_checked(P256_POINT_BYTES)?,
+        );
         open(suite, scalar.as_ref(), &cluster.0, sealed).map(Self)
     }
 
@@ -92,12 +95,12 @@ impl BackupKey {
     pub(crate) fn open_envelope(&self, envelope: &[u8]) -> Option<FileKey> {
         let (suite, sealed) = (
             DH_KEM_X25519_HKDF_SHA256_AES_256,
-            envelope.split_at_checked(X25519_POINT)?,
+            envelope.split_at_checked(X25519_POINT_BYTES)?,
         );
-        FileKey::of(&open(suite, &self.private(), FILE_KEY_INFO, sealed)?)
+        FileKey::of(&open(suite, &self.private_key(), FILE_KEY_INFO, sealed)?)
     }
 
-    fn private(&self) -> [u8; 32] {
+    fn private_key(&self) -> [u8; 32] {
         blake3::derive_key("holdfast 2026-12 private key of an archive", &self.0)
     }
 
@@ -108,16 +111,20 @@ impl BackupKey {
 
 fn seal(suite: &dyn Hpke, public: &[u8], info: &[u8], key: &[u8; 32]) -> Result<Vec<u8>, ArchiveError> {
     let sealed = suite.seal(info, &[], key, &HpkePublicKey(public.to_vec()));
-    let (point, text) = sealed.map_err(|_| ArchiveError::Failed("sealing a key"))?;
-    Ok([point.0, text].concat())
+    let (point, ciphertext) = sealed.map_err(|_| ArchiveError::Failed("sealing a key"))?;
+    Ok([point.0, ciphertext].concat())
 }
 
-fn open(suite: &dyn Hpke, private: &[u8], info: &[u8], (point, text): (&[u8], &[u8])) -> Option<[u8; 32]> {
+fn open(suite: &dyn Hpke, private: &[u8], info: &[u8], (point, ciphertext): (&[u8], &[u8])) -> Option<[u8; 32]> {
     let (point, private) = (
         EncapsulatedSecret(point.to_vec()),
         HpkePrivateKey::from(private.to_vec()),
     );
-    suite.open(&point, info, &[], text, &private).ok()?.try_into().ok()
+    suite
+        .open(&point, info, &[], ciphertext, &private)
+        .ok()?
+        .try_into()
+        .ok()
 }
 
 impl fmt::Display for BackupKey {
@@ -150,14 +157,14 @@ impl FromStr for BackupKey {
 #[derive(Clone, PartialEq, Eq)]
 pub struct SealingKey {
     public: [u8; 32],
-    naming: [u8; 32],
+    naming_key: [u8; 32],
 }
 
 impl SealingKey {
     /// Serializes the key for storage.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
-        [self.public, self.naming].concat()
+        [self.public, self.naming_key].concat()
     }
 
     /// Reads [`SealingKey::to_bytes`]; `None` for another length.
@@ -165,7 +172,10 @@ impl SealingKey {
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let (public, naming) = bytes.split_first_chunk()?;
         let (public, naming) = (*public, naming.try_into().ok()?);
-        Some(Self { public, naming })
+        Some(Self {
+            public,
+            naming_key: naming,
+        })
     }
 
     /// The fingerprint of this key and of its backup key.
@@ -191,7 +201,7 @@ impl SealingKey {
 
     /// The purpose is hashed last, so that the bytes keep their alignment.
     fn hash(&self, purpose: u8, bytes: &[u8]) -> blake3::Hash {
-        let mut hasher = blake3::Hasher::new_keyed(&self.naming);
+        let mut hasher = blake3::Hasher::new_keyed(&self.naming_key);
         hasher.update(bytes).update(&[purpose]).finalize()
     }
 
@@ -236,19 +246,19 @@ impl FileKey {
     }
 
     /// Encrypts `plaintext`, with `name` as nonce and associated data, and appends it to `output`.
-    pub(crate) fn seal(&self, name: PieceName, plain: &[u8], to: &mut Vec<u8>) -> Result<(), ArchiveError> {
-        let start = to.len();
-        to.extend_from_slice(plain);
-        let tag = (self.0).seal_in_place_separate_tag(nonce(name), Aad::from(name.0), &mut to[start..]);
-        to.extend_from_slice(tag.map_err(|_| ArchiveError::Failed("sealing"))?.as_ref());
+    pub(crate) fn seal(&self, name: PieceName, plaintext: &[u8], output: &mut Vec<u8>) -> Result<(), ArchiveError> {
+        let start = output.len();
+        output.extend_from_slice(plaintext);
+        let tag = (self.0).seal_in_place_separate_tag(nonce(name), Aad::from(name.0), &mut output[start..]);
+        output.extend_from_slice(tag.map_err(|_| ArchiveError::Failed("sealing"))?.as_ref());
         Ok(())
     }
 
     /// Returns the plaintext, if `sealed` was encrypted with this key and name.
     pub(crate) fn open(&self, name: PieceName, sealed: &[u8]) -> Option<Vec<u8>> {
         let mut bytes = sealed.to_vec();
-        let plain = self.0.open_in_place(nonce(name), Aad::from(name.0), &mut bytes).ok()?;
-        let len = plain.len();
+        let plaintext = self.0.open_in_place(nonce(name), Aad::from(name.0), &mut bytes).ok()?;
+        let len = plaintext.len();
         bytes.truncate(len);
         Some(bytes)
     }
@@ -269,8 +279,8 @@ mod tests {
         let key = BackupKey([7; 32]);
         let text = key.to_string();
         assert_eq!(format!(" {}\r\n{}\n", &text[..30], &text[30..]).parse(), Ok(key));
-        for wrong in [text[..text.len() - 4].to_owned(), text.replace("Bwc", "Bwd")] {
-            assert_eq!(wrong.parse::<BackupKey>(), Err(InvalidBackupKey::Damaged));
+        for mistyped in [text[..text.len() - 4].to_owned(), text.replace("Bwc", "Bwd")] {
+            assert_eq!(mistyped.parse::<BackupKey>(), Err(InvalidBackupKey::Damaged));
         }
         assert_eq!("ABCD-EFGH".parse::<BackupKey>(), Err(InvalidBackupKey::MissingPrefix));
     }
@@ -280,8 +290,8 @@ mod tests {
         let make = || EcdsaKeyPair::generate(&ECDSA_P256_SHA256_ASN1_SIGNING).unwrap();
         let (authority, key, cluster) = (make(), BackupKey::generate(), ClusterId([1; 16]));
         let sealed = key.seal_to_authority(cluster, authority.public_key().as_ref()).unwrap();
-        let open = |cluster, by: &EcdsaKeyPair| {
-            BackupKey::open_by_authority(cluster, by.to_pkcs8v1().unwrap().as_ref(), &sealed)
+        let open = |cluster, key_pair: &EcdsaKeyPair| {
+            BackupKey::open_by_authority(cluster, key_pair.to_pkcs8v1().unwrap().as_ref(), &sealed)
         };
         assert_eq!(open(cluster, &authority), Some(key));
         assert_eq!(open(cluster, &make()), None);

@@ -6,13 +6,13 @@ use std::sync::Arc;
 use mail_model::{ClusterId, GroupId, LogPosition};
 use minicbor::{Decode, Encode};
 
-use crate::base::Head;
-use crate::error::{ArchiveError, Fault, Flaw, split_fault};
-use crate::frame::{self, Front};
+use crate::base::BaseHead;
+use crate::destination::{Destination, FileMetadata, LABELS};
+use crate::error::{ArchiveError, Fault, FaultKind, split_fault};
+use crate::frame::{self, FileHeader};
 use crate::history::History;
 use crate::key::{KeyId, SealingKey};
 use crate::names::{FileName, GROUPS, PackName, SegmentName};
-use crate::place::{FileMetadata, LABELS, Place};
 use crate::receipt::Receipt;
 
 /// Identifies the cluster of an archive, and holds the data that the recovery key needs to open it.
@@ -44,7 +44,7 @@ pub struct Usage {
 /// A backup destination that contains an archive label. Cheap to clone.
 #[derive(Clone)]
 pub struct Archive {
-    place: Arc<dyn Place>,
+    destination: Arc<dyn Destination>,
     label: Arc<Label>,
 }
 
@@ -53,12 +53,12 @@ impl Archive {
     ///
     /// # Errors
     /// [`ArchiveError::NotEmpty`], or an error from the destination.
-    pub async fn create(place: Arc<dyn Place>, label: Label) -> Result<Self, ArchiveError> {
+    pub async fn create(place: Arc<dyn Destination>, label: Label) -> Result<Self, ArchiveError> {
         let listing = place.list("").await?;
         // A newly created file system has a `lost+found` folder.
         let is_empty = listing.files.is_empty() && listing.folders.iter().all(|folder| folder == "lost+found");
         let is_repeated = match Self::open(place.clone()).await {
-            Ok(found) => *found.label == label,
+            Ok(existing) => *existing.label == label,
             Err(ArchiveError::NoArchive | ArchiveError::Fault(_)) => false,
             Err(error) => return Err(error),
         };
@@ -79,16 +79,20 @@ impl Archive {
     ///
     /// # Errors
     /// [`ArchiveError::NoArchive`], a fault if no copy is intact, or an error from the destination.
-    pub async fn open(place: Arc<dyn Place>) -> Result<Self, ArchiveError> {
+    pub async fn open(place: Arc<dyn Destination>) -> Result<Self, ArchiveError> {
         let mut error = ArchiveError::NoArchive;
         for file in LABELS {
             match split_fault(read_label(&*place, file).await)? {
                 Ok(label) => {
                     let label = Arc::new(label);
-                    return Ok(Self { place, label });
+                    return Ok(Self {
+                        destination: place,
+                        label,
+                    });
                 }
                 Err(Fault {
-                    flaw: Flaw::Missing, ..
+                    kind: FaultKind::Missing,
+                    ..
                 }) => {}
                 Err(fault) => error = fault.into(),
             }
@@ -105,7 +109,8 @@ impl Archive {
         let file = LABELS[0];
         let bytes = frame::encode(file, &*self.label, &[], None)?;
         // Write twice, because the file may not exist before the first write.
-        Ok(frame::create(self.place(), file, bytes.clone()).await? && frame::create(self.place(), file, bytes).await?)
+        Ok(frame::create(self.destination(), file, bytes.clone()).await?
+            && frame::create(self.destination(), file, bytes).await?)
     }
 
     /// The archive's label.
@@ -119,7 +124,7 @@ impl Archive {
     /// # Errors
     /// If the destination returns an error.
     pub async fn groups(&self) -> Result<Vec<GroupId>, ArchiveError> {
-        let folders = self.place.list(GROUPS).await?.folders;
+        let folders = self.destination.list(GROUPS).await?.folders;
         let mut groups: Vec<_> = folders.iter().flat_map(|name| name.parse().map(GroupId)).collect();
         groups.sort_unstable();
         groups.dedup();
@@ -135,7 +140,7 @@ impl Archive {
         let mut groups = BTreeSet::from_iter(self.groups().await?);
         groups.insert(GroupId::SYSTEM);
         if let Some((latest, _)) = self.files::<LogPosition>(GroupId::SYSTEM).await?.pop() {
-            let head = split_fault(Head::read(self, &latest.file(GroupId::SYSTEM), None).await)?;
+            let head = split_fault(BaseHead::read(self, &latest.file(GroupId::SYSTEM), None).await)?;
             groups.extend(head.into_iter().flat_map(|head| head.groups));
         }
         Ok(groups.into_iter().collect())
@@ -185,7 +190,7 @@ impl Archive {
         &self,
         group: GroupId,
     ) -> Result<Vec<(N, FileMetadata)>, ArchiveError> {
-        let listed = self.place.list(&N::folder(group)).await?.files.into_iter();
+        let listed = self.destination.list(&N::folder(group)).await?.files.into_iter();
         let mut files: Vec<_> = listed
             .filter_map(|(leaf, file)| Some((N::parse(&leaf)?, file)))
             .collect();
@@ -193,8 +198,8 @@ impl Archive {
         Ok(files)
     }
 
-    pub(crate) fn place(&self) -> &dyn Place {
-        &*self.place
+    pub(crate) fn destination(&self) -> &dyn Destination {
+        &*self.destination
     }
 
     pub(crate) fn expect_key(&self, key: &SealingKey) -> Result<(), ArchiveError> {
@@ -206,6 +211,6 @@ impl Archive {
     }
 }
 
-pub(crate) async fn read_label(place: &dyn Place, file: &str) -> Result<Label, ArchiveError> {
-    Front::read_whole(place, file).await?.0.head()
+pub(crate) async fn read_label(destination: &dyn Destination, file: &str) -> Result<Label, ArchiveError> {
+    FileHeader::read_whole(destination, file).await?.0.head()
 }

@@ -6,7 +6,7 @@
 //!
 //! | who | has | can |
 //! |---|---|---|
-//! | [`Archive`] | a [`Place`] | list, [`check`], and [`prune`] if the destination permits deletion |
+//! | [`Archive`] | a [`Destination`] | list, [`check`], and [`prune`] if the destination permits deletion |
 //! | [`Writer`] | the [`SealingKey`], too | add files |
 //! | [`Reader`] | the [`BackupKey`] | read mail |
 //!
@@ -22,6 +22,7 @@
 mod base;
 mod catalog;
 mod check;
+pub mod destination;
 mod error;
 mod frame;
 mod history;
@@ -31,7 +32,6 @@ pub mod limits;
 mod names;
 mod pack;
 mod pairs;
-pub mod place;
 mod prune;
 mod reader;
 mod receipt;
@@ -43,12 +43,12 @@ mod writer;
 
 pub use base::Row;
 pub use check::{CheckReport, check};
-pub use error::{ArchiveError, Fault, Flaw};
+pub use destination::{Destination, DestinationError, DestinationErrorKind};
+pub use error::{ArchiveError, Fault, FaultKind};
 pub use history::{Gap, History, Route, Step};
 pub use key::{BackupKey, InvalidBackupKey, KeyId, SealingKey};
 pub use label::{Archive, Label, Usage};
 pub use names::SegmentName;
-pub use place::{Place, PlaceError, PlaceErrorKind};
 pub use prune::{PruneReport, prune};
 pub use reader::{BaseReader, Reader};
 pub use segment::Entry;

@@ -82,14 +82,14 @@ pub struct SegmentName {
 
 impl SegmentName {
     /// Whether the segment contains this entry.
-    pub(crate) fn has(&self, entry: EntryId) -> bool {
+    pub(crate) fn contains(&self, entry: EntryId) -> bool {
         let last = self.last.entry;
         entry.has_same_leader_and_term(last) && self.after.index < entry.index && entry.index <= last.index
     }
 
     /// Whether the segment can be applied to the state after this entry, from its start or from its middle.
     pub(crate) fn follows(&self, entry: EntryId) -> bool {
-        self.after == entry || self.has(entry)
+        self.after == entry || self.contains(entry)
     }
 }
 

@@ -13,7 +13,7 @@ use minicbor::bytes::ByteVec;
 use minicbor::{Decode, Encode};
 
 use crate::error::ArchiveError;
-use crate::frame::{self, Front};
+use crate::frame::{self, FileHeader};
 use crate::key::{BackupKey, FileKey, SealingKey};
 use crate::limits::PACK_BYTES;
 use crate::names::PieceName;
@@ -48,8 +48,8 @@ impl Slot {
 
     /// Returns the piece's bytes from a part of the file that begins at `start`; `None` if the part is too short.
     pub(crate) fn slice_of(self, part: &[u8], start: u64) -> Option<&[u8]> {
-        let at = usize::try_from(u64::from(self.offset).checked_sub(start)?).ok()?;
-        part.get(at..)?.get(..self.len as usize)
+        let relative_offset = usize::try_from(u64::from(self.offset).checked_sub(start)?).ok()?;
+        part.get(relative_offset..)?.get(..self.len as usize)
     }
 }
 
@@ -68,19 +68,19 @@ impl Envelopes {
 }
 
 /// The envelopes and the pieces of a pack.
-pub(crate) fn contents(front: &Front) -> Result<(Envelopes, Vec<(PieceName, Slot)>), ArchiveError> {
-    let Head { envelopes, table } = front.head()?;
-    let (mut at, body_len) = front.body();
-    let (end, mut pieces) = (at + body_len, Vec::new());
+pub(crate) fn contents(header: &FileHeader) -> Result<(Envelopes, Vec<(PieceName, Slot)>), ArchiveError> {
+    let Head { envelopes, table } = header.head()?;
+    let (mut position, body_len) = header.body();
+    let (end, mut pieces) = (position + body_len, Vec::new());
     for row in table.as_chunks::<TABLE_ROW_BYTES>().0 {
         let (mut row, mut name) = (&row[..], PieceName::NONE);
         row.copy_to_slice(&mut name.0);
         let (key, len) = (row.get_u32(), row.get_u32());
         let has_key = key == UNSEALED || (key as usize) < envelopes.len();
-        let start = u32::try_from(at)
+        let start = u32::try_from(position)
             .ok()
             .filter(|_| has_key)
-            .ok_or_else(|| front.damaged())?;
+            .ok_or_else(|| header.damaged_error())?;
         pieces.push((
             name,
             Slot {
@@ -89,11 +89,11 @@ pub(crate) fn contents(front: &Front) -> Result<(Envelopes, Vec<(PieceName, Slot
                 len,
             },
         ));
-        at += len as usize;
+        position += len as usize;
     }
-    match at == end {
+    match position == end {
         true => Ok((Envelopes(envelopes), pieces)),
-        false => Err(front.damaged()),
+        false => Err(header.damaged_error()),
     }
 }
 
@@ -119,13 +119,13 @@ impl<'k> Opener<'k> {
         if slot.key == UNSEALED {
             return (PieceName::from_unsealed(stored) == name).then(|| Bytes::copy_from_slice(stored));
         }
-        let ((key, sealing), envelope) = (self.keys.as_ref()?, self.envelopes.0.get(slot.key as usize)?);
+        let ((key, sealing_key), envelope) = (self.keys.as_ref()?, self.envelopes.0.get(slot.key as usize)?);
         let file_key = self
             .file_keys
             .entry(slot.key)
             .or_insert_with(|| key.open_envelope(envelope));
-        let plain = file_key.as_ref()?.open(name, stored)?;
-        (sealing.name_of(&plain) == name).then(|| plain.into())
+        let plaintext = file_key.as_ref()?.open(name, stored)?;
+        (sealing_key.name_of(&plaintext) == name).then(|| plaintext.into())
     }
 }
 
@@ -150,13 +150,15 @@ impl Packer {
     }
 
     /// Seals and adds a piece. The pack must not contain it yet.
-    pub(crate) fn seal(&mut self, name: PieceName, plain: &[u8], key: &SealingKey) -> Result<(), ArchiveError> {
+    pub(crate) fn seal(&mut self, name: PieceName, plaintext: &[u8], key: &SealingKey) -> Result<(), ArchiveError> {
         let (file_key, number) = match self.file_key.take() {
-            Some(own) => own,
-            None => key.file_key().map(|(own, envelope)| (own, self.number_of(&envelope)))?,
+            Some(pack_key) => pack_key,
+            None => key
+                .file_key()
+                .map(|(pack_key, envelope)| (pack_key, self.number_of(&envelope)))?,
         };
         let start = self.body.len();
-        file_key.seal(name, plain, &mut self.body)?;
+        file_key.seal(name, plaintext, &mut self.body)?;
         self.file_key = Some((file_key, number));
         self.add_table_row(name, number, start);
         Ok(())

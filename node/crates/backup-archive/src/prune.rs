@@ -26,13 +26,13 @@ use mail_model::{GroupId, LogPosition};
 
 use crate::base::Base;
 use crate::catalog::{Catalog, Pack};
+use crate::destination::DestinationErrorKind;
 use crate::error::{ArchiveError, split_fault};
-use crate::frame::{self, Front};
+use crate::frame::{self, FileHeader};
 use crate::label::Archive;
-use crate::limits::ARCHIVE_READS_AT_ONCE;
+use crate::limits::ARCHIVE_READ_CONCURRENCY;
 use crate::names::{FileName, PackName, PieceName, SegmentName};
 use crate::pack::Packer;
-use crate::place::PlaceErrorKind;
 use crate::receipt::Receipt;
 
 /// What pruning deleted from one group, or would delete in a dry run.
@@ -69,13 +69,13 @@ pub async fn prune(
             PackName::folder,
             Receipt::folder,
         ] {
-            archive.place().sweep(&folder(group)).await?;
+            archive.destination().remove_partial_files(&folder(group)).await?;
         }
     }
     let (mut history, receipts) = archive.history_and_receipts(group).await?;
     let bases = archive.files_with_metadata::<LogPosition>(group).await?;
     for (base, _) in bases.iter().filter(|(_, file)| file.written_ms > keep_from_ms) {
-        history.forget_base(*base);
+        history.exclude_base(*base);
     }
     let catalog = Catalog::load(archive, group).await?;
     let oldest = loop {
@@ -85,7 +85,7 @@ pub async fn prune(
         let base = Base::read(archive, &catalog, (group, oldest), None).await;
         match split_fault(base.and_then(|base| base.expect_complete(&catalog)))? {
             Ok(()) => break oldest,
-            Err(_) => history.forget_base(oldest),
+            Err(_) => history.exclude_base(oldest),
         }
     };
     let (old_bases, bases) = bases.split_at(bases.partition_point(|(base, _)| *base < oldest));
@@ -116,7 +116,7 @@ pub async fn prune(
         delete(archive, old_segments.iter().map(|(name, _)| name.file(group)).collect()).await?;
         let old_receipts = receipts.iter().filter(|receipt| receipt.is_before(oldest.entry));
         delete(archive, old_receipts.map(|receipt| receipt.file(group)).collect()).await?;
-        replace(archive, group, stale, &needed).await?;
+        replace_packs(archive, group, stale, &needed).await?;
     }
     Ok(pruned)
 }
@@ -131,17 +131,19 @@ fn unneeded_bytes(pack: &Pack, needed: &NeededPieces) -> u64 {
 
 async fn delete(archive: &Archive, files: Vec<String>) -> Result<(), ArchiveError> {
     let delete = |file: String| async move {
-        match archive.place().delete(&file).await {
-            Err(error) if error.kind != PlaceErrorKind::NotFound => Err(ArchiveError::from(error)),
+        match archive.destination().delete(&file).await {
+            Err(error) if error.kind != DestinationErrorKind::NotFound => Err(ArchiveError::from(error)),
             _ => Ok(()),
         }
     };
-    let deleted = stream::iter(files).map(delete).buffer_unordered(ARCHIVE_READS_AT_ONCE);
+    let deleted = stream::iter(files)
+        .map(delete)
+        .buffer_unordered(ARCHIVE_READ_CONCURRENCY);
     deleted.boxed().try_collect().await
 }
 
 /// Replaces packs, oldest first, by new ones that hold their `needed` pieces. Identical copies are deduplicated.
-async fn replace(
+async fn replace_packs(
     archive: &Archive,
     group: GroupId,
     stale: Vec<&Pack>,
@@ -155,13 +157,13 @@ async fn replace(
     let (mut packers, mut copied, mut fingerprints) = (<[Packer; 2]>::default(), Vec::new(), HashSet::new());
     for (number, pack) in stale.iter().enumerate() {
         let file = pack.name.file(group);
-        let (front, body) = Front::read_whole(archive.place(), &file).await?;
+        let (header, body) = FileHeader::read_whole(archive.destination(), &file).await?;
         for &(name, slot) in &pack.pieces {
             let Some(&is_of_latest) = needed.get(&name) else {
                 continue;
             };
-            let stored = slot.slice_of(&body, front.body().0 as u64);
-            let stored = stored.ok_or_else(|| front.damaged())?;
+            let stored = slot.slice_of(&body, header.body().0 as u64);
+            let stored = stored.ok_or_else(|| header.damaged_error())?;
             if fingerprints.insert(pack.envelopes.fingerprint_of(name, slot, stored)) {
                 packers[usize::from(is_of_latest)].copy(name, slot, stored, &pack.envelopes);
             }
@@ -169,8 +171,8 @@ async fn replace(
         copied.push(file);
         if packers.iter().any(Packer::is_full) || number + 1 == stale.len() {
             for packer in mem::take(&mut packers).into_iter().filter(|packer| !packer.is_empty()) {
-                let new = PackName::new(pack.name.time_ms).file(group);
-                frame::put(archive.place(), &new, packer.finish(&new)?, None).await?;
+                let new_file = PackName::new(pack.name.time_ms).file(group);
+                frame::put(archive.destination(), &new_file, packer.finish(&new_file)?, None).await?;
             }
             delete(archive, mem::take(&mut copied)).await?;
         }

@@ -15,12 +15,12 @@ use tokio::sync::Mutex;
 
 use crate::base::{Base, Row};
 use crate::catalog::Catalog;
-use crate::error::{ArchiveError, Fault, Flaw, run_blocking, split_fault};
-use crate::frame::Front;
+use crate::error::{ArchiveError, Fault, FaultKind, run_blocking, split_fault};
+use crate::frame::FileHeader;
 use crate::history::{History, Route};
 use crate::key::BackupKey;
 use crate::label::Archive;
-use crate::limits::{PIECES_SOUGHT_MAX, ROWS_PIECES_AT_ONCE};
+use crate::limits::{CATALOG_RELOADS_MAX, ROWS_PIECES_BATCH_MAX};
 use crate::names::{FileName, PackName, PieceName, SegmentName};
 use crate::pairs;
 use crate::segment::{self, Entry};
@@ -69,7 +69,7 @@ impl Reader {
         history.end_at(entry);
         let (mut route, base) = self.route_in(history, group, u64::MAX).await?;
         for step in &mut route.steps {
-            step.upto = step.upto.min(entry.index);
+            step.last_index = step.last_index.min(entry.index);
         }
         Ok((route, base))
     }
@@ -81,17 +81,20 @@ impl Reader {
         moment_ms: u64,
     ) -> Result<(Route, BaseReader), ArchiveError> {
         let catalog = Catalog::load(&self.archive, group).await?;
-        let (sealing, oldest_ms) = (
+        let (sealing_key, oldest_ms) = (
             self.key.sealing_key()?,
             history.bases().first().map(|base| base.time_ms),
         );
         let mut best: Result<(Route, Base), _> = Err(ArchiveError::TooEarly { group, oldest_ms });
-        while let Some(route) = history.at(moment_ms) {
-            if best.as_ref().is_ok_and(|(later, _)| route.end() < later.end()) {
+        while let Some(route) = history.route_at(moment_ms) {
+            if best
+                .as_ref()
+                .is_ok_and(|(best_route, _)| route.end() < best_route.end())
+            {
                 break;
             }
-            history.forget_base(route.base);
-            let base = Base::read(&self.archive, &catalog, (group, route.base), Some(&sealing)).await;
+            history.exclude_base(route.base);
+            let base = Base::read(&self.archive, &catalog, (group, route.base), Some(&sealing_key)).await;
             match split_fault(base.and_then(|base| base.expect_rows(&catalog).map(|()| base)))? {
                 Ok(base) if base.expect_complete(&catalog).is_ok() => {
                     best = Ok((route, base));
@@ -124,9 +127,9 @@ impl Reader {
     /// # Errors
     /// A fault in the segment's file, or an error from the destination.
     pub async fn segment(&self, group: GroupId, name: SegmentName) -> Result<Vec<Entry>, ArchiveError> {
-        let (front, body) = Front::read_whole(self.archive.place(), &name.file(group)).await?;
+        let (header, body) = FileHeader::read_whole(self.archive.destination(), &name.file(group)).await?;
         let key = self.key.clone();
-        run_blocking(move || segment::open(&front, &body, &key)).await
+        run_blocking(move || segment::open(&header, &body, &key)).await
     }
 }
 
@@ -156,8 +159,8 @@ impl BaseReader {
 
     /// The number of pages of rows in the base snapshot.
     #[must_use]
-    pub fn pages(&self) -> usize {
-        self.rows.len().div_ceil(ROWS_PIECES_AT_ONCE)
+    pub fn page_count(&self) -> usize {
+        self.rows.len().div_ceil(ROWS_PIECES_BATCH_MAX)
     }
 
     /// Reads the rows of a page, counted from 0: a few mebibytes, in key order.
@@ -165,11 +168,11 @@ impl BaseReader {
     /// # Errors
     /// A fault in a pack, [`ArchiveError::Gone`], or an error from the destination.
     pub async fn rows(&self, page: usize) -> Result<Vec<Row>, ArchiveError> {
-        let names = self.rows.chunks(ROWS_PIECES_AT_ONCE).nth(page).unwrap_or_default();
+        let names = self.rows.chunks(ROWS_PIECES_BATCH_MAX).nth(page).unwrap_or_default();
         let (pieces, group) = (self.read(names).await?, self.group);
         run_blocking(move || {
             let rows: Option<Vec<_>> = pieces.iter().map(|piece| pairs::unpack(piece)).collect();
-            let rows = rows.ok_or_else(|| Flaw::Damaged.into_error(&PackName::folder(group)))?;
+            let rows = rows.ok_or_else(|| FaultKind::Damaged.into_error(&PackName::folder(group)))?;
             Ok(rows.into_iter().flatten().collect())
         })
         .await
@@ -190,11 +193,12 @@ impl BaseReader {
     }
 
     async fn read(&self, names: &[PieceName]) -> Result<Vec<Bytes>, ArchiveError> {
-        for _ in 0..PIECES_SOUGHT_MAX {
+        for _ in 0..CATALOG_RELOADS_MAX {
             let catalog = self.catalog.lock().await.clone();
             match catalog.read(names, Some(&self.key)).await {
                 Err(ArchiveError::Fault(Fault {
-                    flaw: Flaw::Missing, ..
+                    kind: FaultKind::Missing,
+                    ..
                 })) => {}
                 outcome => return outcome,
             }

@@ -72,7 +72,7 @@ impl Receipt {
     }
 
     /// The base snapshot or segment file that the receipt is for.
-    pub(crate) fn subject(self, group: GroupId) -> Option<String> {
+    pub(crate) fn subject_file(self, group: GroupId) -> Option<String> {
         match self {
             Self::Base(base) => Some(base.file(group)),
             Self::Segment(segment) => Some(segment.file(group)),
@@ -92,7 +92,7 @@ impl Receipt {
     /// entries. A node that stops between writing a segment and its receipt leaves such a pair of overlapping segments.
     pub(crate) fn is_covered_by(self, receipts: &[Self]) -> bool {
         match (self, receipts.get(receipts.partition_point(|other| *other < self))) {
-            (Self::Segment(own), Some(Self::Segment(next))) => next.after <= own.after,
+            (Self::Segment(segment), Some(Self::Segment(next))) => next.after <= segment.after,
             (_, next) => next == Some(&self),
         }
     }
@@ -101,6 +101,6 @@ impl Receipt {
     pub(crate) async fn write(self, archive: &Archive, group: GroupId, key: &SealingKey) -> Result<(), ArchiveError> {
         let file = self.file(group);
         let bytes = frame::encode(&file, &(), &[], Some(key))?;
-        frame::create(archive.place(), &file, bytes).await.map(drop)
+        frame::create(archive.destination(), &file, bytes).await.map(drop)
     }
 }

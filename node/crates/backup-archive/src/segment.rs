@@ -7,7 +7,7 @@ use bytes::Bytes;
 use minicbor::{Decode, Encode};
 
 use crate::error::ArchiveError;
-use crate::frame::{self, Front};
+use crate::frame::{self, FileHeader};
 use crate::key::{BackupKey, SealingKey};
 use crate::names::PieceName;
 use crate::pairs;
@@ -25,27 +25,27 @@ struct Head {
 }
 
 pub(crate) fn encode(file: &str, entries: &[Entry], key: &SealingKey) -> Result<Bytes, ArchiveError> {
-    let mut plain = Vec::new();
+    let mut plaintext = Vec::new();
     for (entry, blob) in entries {
-        pairs::push(&mut plain, entry, blob.as_deref().unwrap_or_default());
+        pairs::push(&mut plaintext, entry, blob.as_deref().unwrap_or_default());
     }
     let (file_key, envelope) = key.file_key()?;
     let mut body = Vec::new();
-    file_key.seal(PieceName::NONE, &pairs::compress(&plain)?, &mut body)?;
+    file_key.seal(PieceName::NONE, &pairs::compress(&plaintext)?, &mut body)?;
     let has_receipt = Some(true);
     frame::encode(file, &Head { envelope, has_receipt }, &body, Some(key))
 }
 
-pub(crate) fn has_receipt(front: &Front) -> Result<bool, ArchiveError> {
-    Ok(front.head::<Head>()?.has_receipt == Some(true))
+pub(crate) fn has_receipt(header: &FileHeader) -> Result<bool, ArchiveError> {
+    Ok(header.head::<Head>()?.has_receipt == Some(true))
 }
 
-pub(crate) fn open(front: &Front, body: &[u8], key: &BackupKey) -> Result<Vec<Entry>, ArchiveError> {
-    front.expect_tag(&key.sealing_key()?)?;
-    let file_key = key.open_envelope(&front.head::<Head>()?.envelope);
-    let packed = file_key.and_then(|file_key| file_key.open(PieceName::NONE, body));
-    let entries = packed.and_then(|packed| pairs::unpack(&packed));
-    let entries = entries.ok_or_else(|| front.damaged())?.into_iter();
+pub(crate) fn open(header: &FileHeader, body: &[u8], key: &BackupKey) -> Result<Vec<Entry>, ArchiveError> {
+    header.expect_tag(&key.sealing_key()?)?;
+    let file_key = key.open_envelope(&header.head::<Head>()?.envelope);
+    let compressed = file_key.and_then(|file_key| file_key.open(PieceName::NONE, body));
+    let entries = compressed.and_then(|compressed| pairs::unpack(&compressed));
+    let entries = entries.ok_or_else(|| header.damaged_error())?.into_iter();
     Ok(entries
         .map(|(entry, blob)| (entry, Some(blob).filter(|blob| !blob.is_empty())))
         .collect())

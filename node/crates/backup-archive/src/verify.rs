@@ -18,9 +18,9 @@ use mail_model::GroupId;
 use crate::base::Base;
 use crate::catalog::Catalog;
 use crate::error::{ArchiveError, map_read_error, run_blocking, split_fault};
-use crate::frame::Front;
+use crate::frame::FileHeader;
 use crate::label::Archive;
-use crate::limits::{VERIFY_PACKS_AT_ONCE, VERIFY_RUNS};
+use crate::limits::{PACK_VERIFY_CONCURRENCY, VERIFY_RUNS};
 use crate::names::{FileName, PackName, PieceName};
 
 /// The existing data that a new base snapshot of one group may reuse.
@@ -38,7 +38,7 @@ pub(crate) struct VerifySelection {
     /// A counter that increases with each base snapshot of the group.
     pub(crate) run_number: u64,
     /// If the packs total at most this many bytes, all are verified.
-    pub(crate) all_up_to_bytes: u64,
+    pub(crate) verify_all_bytes_max: u64,
 }
 
 impl ReusableData {
@@ -51,17 +51,21 @@ impl ReusableData {
     ) -> Result<HashMap<PieceName, PackName>, ArchiveError> {
         let (mut verified, mut damaged) = (HashSet::new(), HashSet::new());
         loop {
-            let (reusable, avoided) = (self.clone(), damaged.clone());
-            let (pieces, mut due) = run_blocking(move || {
-                let pieces = reusable.pieces(&avoided);
-                let due = reusable.packs_to_verify(&pieces, selection);
-                Ok((pieces, due))
+            let (reusable, excluded_packs) = (self.clone(), damaged.clone());
+            let (pieces, mut pending_packs) = run_blocking(move || {
+                let pieces = reusable.pieces(&excluded_packs);
+                let pending_packs = reusable.packs_to_verify(&pieces, selection);
+                Ok((pieces, pending_packs))
             })
             .await?;
-            due.retain(|pack| verified.insert(*pack));
+            pending_packs.retain(|pack| verified.insert(*pack));
             let damaged_before = damaged.len();
-            let read = |pack: PackName| async move { is_intact(archive, pack.file(group)).await.map(|is| (pack, is)) };
-            let mut packs = stream::iter(due).map(read).buffered(VERIFY_PACKS_AT_ONCE).boxed();
+            let read =
+                |pack: PackName| async move { is_intact(archive, pack.file(group)).await.map(|intact| (pack, intact)) };
+            let mut packs = stream::iter(pending_packs)
+                .map(read)
+                .buffered(PACK_VERIFY_CONCURRENCY)
+                .boxed();
             while let Some((pack, is_intact_pack)) = packs.try_next().await? {
                 damaged.extend((!is_intact_pack).then_some(pack));
                 progress();
@@ -76,29 +80,29 @@ impl ReusableData {
     /// The pieces that `prune` keeps, each with the latest pack that has it and is not `damaged`.
     fn pieces(&self, damaged: &HashSet<PackName>) -> HashMap<PieceName, PackName> {
         let pack_of = |name| self.catalog.packs_of(name).find(|pack| !damaged.contains(pack));
-        let named = self.latest.iter().flat_map(|base| base.pieces());
-        let named = named.filter_map(|name| Some((name, pack_of(name)?)));
+        let base_pieces = self.latest.iter().flat_map(|base| base.pieces());
+        let base_pieces = base_pieces.filter_map(|name| Some((name, pack_of(name)?)));
         let recent = self.catalog.packs().iter();
         let recent = recent.filter(|pack| pack.name.time_ms >= self.latest_ms && !damaged.contains(&pack.name));
         let recent = recent.flat_map(|pack| pack.pieces.iter().map(|(name, _)| (*name, pack.name)));
-        named.chain(recent).collect()
+        base_pieces.chain(recent).collect()
     }
 
     /// The packs of these pieces that are to be verified now.
     fn packs_to_verify(&self, pieces: &HashMap<PieceName, PackName>, selection: VerifySelection) -> Vec<PackName> {
         let used: BTreeSet<_> = pieces.values().copied().collect();
         let packs = self.catalog.packs().iter().filter(|pack| used.contains(&pack.name));
-        let is_small = packs.map(|pack| pack.bytes).sum::<u64>() <= selection.all_up_to_bytes;
-        let named: HashSet<_> = self.latest.iter().flat_map(|base| &base.head.packs).collect();
+        let is_small = packs.map(|pack| pack.bytes).sum::<u64>() <= selection.verify_all_bytes_max;
+        let base_packs: HashSet<_> = self.latest.iter().flat_map(|base| &base.head.packs).collect();
         let is_selected = |pack: &PackName| pack.random % VERIFY_RUNS == selection.run_number % VERIFY_RUNS;
-        let is_due = |pack: &PackName| is_small || is_selected(pack) || !named.contains(&pack.leaf());
+        let is_due = |pack: &PackName| is_small || is_selected(pack) || !base_packs.contains(&pack.leaf());
         used.into_iter().filter(is_due).collect()
     }
 }
 
 async fn is_intact(archive: &Archive, file: String) -> Result<bool, ArchiveError> {
-    let checked = match archive.place().read(&file, None).await {
-        Ok(bytes) => run_blocking(move || Front::parse_whole(&file, &bytes).map(drop)).await,
+    let checked = match archive.destination().read(&file, None).await {
+        Ok(bytes) => run_blocking(move || FileHeader::parse_whole(&file, &bytes).map(drop)).await,
         Err(error) => Err(map_read_error(&file, error)),
     };
     let checked = split_fault(checked)?;

@@ -19,18 +19,18 @@ use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::{GroupId, LevelMark, LogIndex, LogPosition};
 use tokio::task::JoinSet;
 
-use crate::base::{self, Audit, Base, Blob, Head, Row};
+use crate::base::{self, Audit, Base, BaseHead, Blob, Row};
 use crate::catalog::Catalog;
+use crate::destination::LABELS;
 use crate::error::{ArchiveError, run_blocking, split_fault};
 use crate::history::History;
 use crate::key::SealingKey;
 use crate::label::{Archive, read_label};
 use crate::limits::{
-    ARCHIVE_READS_AT_ONCE, RECEIPTS_ADDED_MAX, ROWS_PIECE_BYTES, ROWS_PIECE_BYTES_MAX, VERIFY_ALL_BYTES,
+    ARCHIVE_READ_CONCURRENCY, RECEIPTS_ADDED_MAX, ROWS_PIECE_BYTES, ROWS_PIECE_BYTES_MAX, VERIFY_ALL_BYTES,
 };
 use crate::names::{FileName, PackName, PieceName, SegmentName};
 use crate::pack::Packer;
-use crate::place::LABELS;
 use crate::receipt::Receipt;
 use crate::segment::{self, Entry};
 use crate::verify::{ReusableData, VerifySelection};
@@ -78,11 +78,16 @@ impl Writer {
     ///
     /// # Errors
     /// An error from the destination, or a fault in an existing file with this name.
-    pub async fn segment(&self, group: GroupId, name: SegmentName, entries: Vec<Entry>) -> Result<u64, ArchiveError> {
+    pub async fn write_segment(
+        &self,
+        group: GroupId,
+        name: SegmentName,
+        entries: Vec<Entry>,
+    ) -> Result<u64, ArchiveError> {
         let (file, key) = (name.file(group), self.key.clone());
         let (file, bytes) =
             run_blocking(move || segment::encode(&file, &entries, &key).map(|bytes| (file, bytes))).await?;
-        let added = frame::put(self.archive.place(), &file, bytes, Some(&self.key)).await?;
+        let added = frame::put(self.archive.destination(), &file, bytes, Some(&self.key)).await?;
         Receipt::Segment(name).write(&self.archive, group, &self.key).await?;
         Ok(added)
     }
@@ -104,10 +109,10 @@ impl Writer {
         let (archive, key) = (&self.archive, Some(&self.key));
         if group == GroupId::SYSTEM {
             for file in LABELS {
-                read_label(archive.place(), file).await?;
+                read_label(archive.destination(), file).await?;
             }
         }
-        if let Some(audit) = Head::read(archive, &base.file(group), key).await?.audit {
+        if let Some(audit) = BaseHead::read(archive, &base.file(group), key).await?.audit {
             return Ok(audit.lost_blobs);
         }
         // Release 0.11.0 did not record the number of lost blobs, so count them here.
@@ -123,7 +128,7 @@ impl Writer {
     ///
     /// # Errors
     /// If the destination returns an error.
-    pub async fn base(&self, start: BaseStart, progress: &(dyn Fn() + Sync)) -> Result<BaseWriter, ArchiveError> {
+    pub async fn begin_base(&self, start: BaseStart, progress: &(dyn Fn() + Sync)) -> Result<BaseWriter, ArchiveError> {
         let (archive, group) = (&self.archive, start.group);
         let (history, receipts) = archive.history_and_receipts(group).await?;
         self.add_receipts(group, &history, receipts, progress).await?;
@@ -140,18 +145,18 @@ impl Writer {
             // subset.
             run_number: audit.map_or(start.position.entry.index.0, |audit| audit.run_number.wrapping_add(1)),
             // Only a base snapshot of a later state advances the rotation.
-            all_up_to_bytes: match position < Some(start.position) {
+            verify_all_bytes_max: match position < Some(start.position) {
                 true => self.verify_all_bytes,
                 false => u64::MAX,
             },
         };
         let latest_ms = position.map_or(0, |latest| latest.time_ms);
-        let stock = Arc::new(ReusableData {
+        let reusable_data = Arc::new(ReusableData {
             catalog,
             latest,
             latest_ms,
         });
-        let reusable_pieces = stock.verify((archive, group), selection, progress).await?;
+        let reusable_pieces = reusable_data.verify((archive, group), selection, progress).await?;
         let entry = start.position.entry;
         let is_descendant = run_blocking(move || Ok(history.descends_from_latest_base(entry))).await?;
         Ok(BaseWriter {
@@ -160,8 +165,8 @@ impl Writer {
                 reusable_pieces,
                 start.position.time_ms,
             ))),
-            ancestor: stock.latest.clone().filter(|_| is_descendant),
-            reusable: stock,
+            ancestor: reusable_data.latest.clone().filter(|_| is_descendant),
+            reusable: reusable_data,
             run_number: selection.run_number,
             writer: self.clone(),
             start,
@@ -179,12 +184,12 @@ impl Writer {
         progress: &(dyn Fn() + Sync),
     ) -> Result<(), ArchiveError> {
         let mut missing =
-            Vec::from_iter(Receipt::expected_for(history).filter(|one| existing.binary_search(one).is_err()));
+            Vec::from_iter(Receipt::expected_for(history).filter(|expected| existing.binary_search(expected).is_err()));
         missing.sort_unstable_by_key(|receipt| Reverse(receipt.entry()));
         missing.truncate(RECEIPTS_ADDED_MAX);
-        let written = stream::iter(missing).map(|receipt| receipt.write(&self.archive, group, &self.key));
-        let mut written = written.buffer_unordered(ARCHIVE_READS_AT_ONCE).boxed();
-        while written.try_next().await?.is_some() {
+        let writes = stream::iter(missing).map(|receipt| receipt.write(&self.archive, group, &self.key));
+        let mut writes = writes.buffer_unordered(ARCHIVE_READ_CONCURRENCY).boxed();
+        while writes.try_next().await?.is_some() {
             progress();
         }
         Ok(())
@@ -218,11 +223,11 @@ impl BaseWriter {
     /// Adds those blobs of the state that the archive is known to have. Returns the others, for [`BaseWriter::add_blobs`].
     pub fn add_known_blobs(&mut self, blobs: &[LogIndex]) -> Vec<LogIndex> {
         let mut missing = blobs.to_vec();
-        if let (Some(ancestor), Some(cutter)) = (&self.ancestor, &mut self.chunker) {
+        if let (Some(ancestor), Some(chunker)) = (&self.ancestor, &mut self.chunker) {
             missing.retain(|index| {
-                let known = ancestor.blob(*index).filter(|name| cutter.relies_on(*name));
-                cutter.blobs.extend(known.map(|name| (*index, name)));
-                known.is_none()
+                let reused_piece = ancestor.blob(*index).filter(|name| chunker.try_reuse(*name));
+                chunker.blobs.extend(reused_piece.map(|name| (*index, name)));
+                reused_piece.is_none()
             });
         }
         missing
@@ -231,10 +236,10 @@ impl BaseWriter {
     /// Whether the previous base snapshot already recorded that no replica has an intact copy of this blob.
     #[must_use]
     pub fn was_lost(&self, index: LogIndex) -> bool {
-        self.earlier_name(index) == Some(PieceName::NONE)
+        self.ancestor_piece(index) == Some(PieceName::NONE)
     }
 
-    fn earlier_name(&self, index: LogIndex) -> Option<PieceName> {
+    fn ancestor_piece(&self, index: LogIndex) -> Option<PieceName> {
         self.ancestor.as_ref()?.blob(index)
     }
 
@@ -243,7 +248,10 @@ impl BaseWriter {
     /// # Errors
     /// If the destination returns an error.
     pub async fn add_blobs(&mut self, blobs: Vec<(LogIndex, Option<Bytes>)>) -> Result<(), ArchiveError> {
-        let last_copy = |index| self.earlier_name(index).filter(|name| self.reusable.catalog.has(*name));
+        let last_copy = |index| {
+            self.ancestor_piece(index)
+                .filter(|name| self.reusable.catalog.has(*name))
+        };
         let lost = blobs.iter().filter(|(_, record)| record.is_none());
         let lost = Vec::from_iter(lost.map(|(index, _)| (*index, last_copy(*index).unwrap_or(PieceName::NONE))));
         self.run_chunker(move |chunker| {
@@ -272,16 +280,18 @@ impl BaseWriter {
     /// # Errors
     /// An error from the destination. If the name already exists: a fault in the existing file, or [`ArchiveError::NameTaken`].
     pub async fn finish(mut self) -> Result<u64, ArchiveError> {
-        let (start, turn) = (self.start.clone(), self.run_number);
-        let head = self.run_chunker(move |cutter| cutter.finish(start, turn)).await?;
+        let (start, run_number) = (self.start.clone(), self.run_number);
+        let head = self
+            .run_chunker(move |chunker| chunker.finish(start, run_number))
+            .await?;
         self.wait_for_upload().await?;
         let (Writer { archive, key, .. }, BaseStart { group, position, .. }) = (&self.writer, &self.start);
         let file = position.file(*group);
         let bytes = frame::encode(&file, &head, &[], Some(key))?;
         let mut added = bytes.len() as u64;
-        if !frame::create(archive.place(), &file, bytes).await? {
+        if !frame::create(archive.destination(), &file, bytes).await? {
             // Only this snapshot's pieces are known to be stored, so the existing file must list the same pieces.
-            let existing = Head::read(archive, &file, Some(key)).await?;
+            let existing = BaseHead::read(archive, &file, Some(key)).await?;
             if existing.rows != head.rows || existing.lists != head.lists {
                 return Err(ArchiveError::NameTaken(file));
             }
@@ -294,16 +304,16 @@ impl BaseWriter {
     /// Runs `task` on the `Chunker`, and uploads the packs that the chunker has filled.
     async fn run_chunker<T: Send + 'static>(
         &mut self,
-        work: impl FnOnce(&mut Chunker) -> Result<T, ArchiveError> + Send + 'static,
+        task: impl FnOnce(&mut Chunker) -> Result<T, ArchiveError> + Send + 'static,
     ) -> Result<T, ArchiveError> {
         let mut chunker = self.chunker.take().ok_or(ArchiveError::Failed("an earlier step"))?;
-        let (outcome, mut chunker) = run_blocking(move || Ok((work(&mut chunker)?, chunker))).await?;
+        let (outcome, mut chunker) = run_blocking(move || Ok((task(&mut chunker)?, chunker))).await?;
         for (name, packer) in mem::take(&mut chunker.full_packs) {
             self.wait_for_upload().await?;
             let (archive, file) = (self.writer.archive.clone(), name.file(self.start.group));
             self.uploads.spawn(async move {
                 let (bytes, file) = run_blocking(move || Ok((packer.finish(&file)?, file))).await?;
-                frame::put(archive.place(), &file, bytes, None).await
+                frame::put(archive.destination(), &file, bytes, None).await
             });
         }
         self.chunker = Some(chunker);
@@ -311,8 +321,8 @@ impl BaseWriter {
     }
 
     async fn wait_for_upload(&mut self) -> Result<(), ArchiveError> {
-        if let Some(ended) = self.uploads.join_next().await {
-            self.added_bytes += ended.map_err(|_| ArchiveError::Failed("an upload"))??;
+        if let Some(joined) = self.uploads.join_next().await {
+            self.added_bytes += joined.map_err(|_| ArchiveError::Failed("an upload"))??;
         }
         Ok(())
     }
@@ -334,10 +344,10 @@ struct Chunker {
 }
 
 impl Chunker {
-    fn new(key: SealingKey, kept: HashMap<PieceName, PackName>, time_ms: u64) -> Self {
+    fn new(key: SealingKey, reusable: HashMap<PieceName, PackName>, time_ms: u64) -> Self {
         Self {
             key,
-            reusable_pieces: kept,
+            reusable_pieces: reusable,
             used_packs: HashSet::new(),
             open_pack: (PackName::new(time_ms), Packer::default()),
             full_packs: Vec::new(),
@@ -349,7 +359,7 @@ impl Chunker {
     }
 
     /// Returns whether a piece is already stored and need not be written. If so, marks its pack as used.
-    fn relies_on(&mut self, name: PieceName) -> bool {
+    fn try_reuse(&mut self, name: PieceName) -> bool {
         let pack = self.reusable_pieces.get(&name).copied();
         self.used_packs.extend(pack);
         pack.is_some()
@@ -374,10 +384,10 @@ impl Chunker {
         Ok(())
     }
 
-    fn add_sealed(&mut self, plain: &[u8]) -> Result<PieceName, ArchiveError> {
-        let name = self.key.name_of(plain);
-        if !self.relies_on(name) {
-            self.open_pack.1.seal(name, plain, &self.key)?;
+    fn add_sealed(&mut self, plaintext: &[u8]) -> Result<PieceName, ArchiveError> {
+        let name = self.key.name_of(plaintext);
+        if !self.try_reuse(name) {
+            self.open_pack.1.seal(name, plaintext, &self.key)?;
             self.record_packed(name);
         }
         Ok(name)
@@ -399,13 +409,13 @@ impl Chunker {
     }
 
     /// Packs the remaining data, and returns the head of the base snapshot.
-    fn finish(&mut self, start: BaseStart, turn: u64) -> Result<Head, ArchiveError> {
+    fn finish(&mut self, start: BaseStart, run_number: u64) -> Result<BaseHead, ArchiveError> {
         self.end_rows()?;
         let (mut blobs, mut lists) = (mem::take(&mut self.blobs), Vec::new());
         blobs.sort_unstable();
         for list in base::encode_lists(&blobs) {
             let name = PieceName::from_unsealed(&list);
-            if !self.relies_on(name) {
+            if !self.try_reuse(name) {
                 self.open_pack.1.add_unsealed(name, &list);
                 self.record_packed(name);
             }
@@ -413,7 +423,7 @@ impl Chunker {
         }
         self.end_pack();
         let packs: BTreeSet<_> = self.used_packs.iter().map(PackName::leaf).collect();
-        Ok(Head {
+        Ok(BaseHead {
             level: start.level,
             groups: start.groups,
             ends_gap: start.ends_gap,
@@ -421,7 +431,7 @@ impl Chunker {
             lists,
             packs: packs.into_iter().collect(),
             audit: Some(Audit {
-                run_number: turn,
+                run_number,
                 lost_blobs: self.lost_blobs,
             }),
         })

@@ -18,7 +18,7 @@ use replication::{Command, GroupClient, ProposeError, Token};
 use super::command::{
     AddAccount, AddAnnouncement, ChangeReply, DirectoryCommand, GroupAtLevel, RaiseLevel, ReportVersion,
 };
-use super::limits::{CHANGE_WITHIN, LOCAL_READ_WITHIN, PAGE_ROWS_MAX, READ_INDEX_WITHIN};
+use super::limits::{CHANGE_TIMEOUT, LOCAL_READ_TIMEOUT, PAGE_ROWS_MAX, READ_INDEX_TIMEOUT};
 use super::query::{
     AccountSummary, AliasSummary, CertificateRecords, DomainSummary, JournalEntry, Keyring, ListRules, ListSelector,
     LoginRecord, LoginReply, Page, RemovedSummary, Reply, Request, Resolution, Route, Topology,
@@ -140,7 +140,7 @@ impl Directory {
             blob: None,
             level: command.level(),
         };
-        let applied = self.client.propose(GroupId::SYSTEM, command, CHANGE_WITHIN).await?;
+        let applied = self.client.propose(GroupId::SYSTEM, command, CHANGE_TIMEOUT).await?;
         match record::decode(&applied.reply) {
             Ok(ChangeReply::Rejected(rejection)) => Err(rejection.into()),
             Ok(outcome) => Ok(outcome),
@@ -189,7 +189,7 @@ impl Directory {
     /// When the change could not be committed in time, or was rejected because a node or group is not ready. A repeated call is
     /// rejected, too: [`Rejection::NotTheNextLevel`] then shows that the cluster is at that level.
     pub async fn raise_level(&self, to: LevelMark) -> Result<(), ChangeError> {
-        self.change(RaiseLevel { to }).await.map(drop)
+        self.change(RaiseLevel { target: to }).await.map(drop)
     }
 
     /// Records that a group has adopted a level.
@@ -229,7 +229,7 @@ impl Directory {
                 Resolution::TooManyTargets => Err(ResolveError::TooManyTargets),
                 Resolution::NoPostmaster => Err(ResolveError::NoPostmaster),
             },
-            other => Err(unexpected(&other).into()),
+            other => Err(unexpected_reply(&other).into()),
         }
     }
 
@@ -244,7 +244,7 @@ impl Directory {
         match self.query(&Request::Login(name.to_owned()), read).await? {
             Reply::Login(LoginReply::Known(record)) => Ok(Some(record)),
             Reply::Login(LoginReply::Unknown) => Ok(None),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -259,8 +259,8 @@ impl Directory {
             .query_confirming_negative(&request, |reply| *reply == Reply::MaySendAs(true))
             .await?
         {
-            Reply::MaySendAs(may) => Ok(may),
-            other => Err(unexpected(&other)),
+            Reply::MaySendAs(is_allowed) => Ok(is_allowed),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -271,7 +271,7 @@ impl Directory {
     pub async fn identities(&self, account: AccountId, read: Read) -> Result<Vec<Address>, Unavailable> {
         match self.query(&Request::Identities(account), read).await? {
             Reply::Identities(addresses) => Ok(addresses),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -281,8 +281,8 @@ impl Directory {
     /// When the directory cannot answer.
     pub async fn send_as_state(&self, account: AccountId, read: Read) -> Result<SendAsState, Unavailable> {
         match self.query(&Request::SendAsState(account), read).await? {
-            Reply::SendAsState(sending) => Ok(sending),
-            other => Err(unexpected(&other)),
+            Reply::SendAsState(state) => Ok(state),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -296,25 +296,25 @@ impl Directory {
         after: Option<AccountId>,
         read: Read,
     ) -> Result<Page<(AccountId, SendAsState)>, Unavailable> {
-        let limit = page_rows();
+        let limit = page_row_limit();
         match self.query(&Request::SendAsStates { after, limit }, read).await? {
             Reply::SendAsStates(page) => Ok(page),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
-    /// The forwarding and the sending rate limit of an account. Needs [`Level::MAIL_OUT`].
+    /// The forwarding and the sending rate limit of an account. Needs [`Level::OUTBOUND_MAIL`].
     ///
     /// # Errors
     /// When the directory cannot answer.
     pub async fn outbound_settings(&self, account: AccountId, read: Read) -> Result<OutboundSettings, Unavailable> {
         match self.query(&Request::OutboundSettings(account), read).await? {
-            Reply::OutboundSettings(outward) => Ok(outward),
-            other => Err(unexpected(&other)),
+            Reply::OutboundSettings(settings) => Ok(settings),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
-    /// A page of the accounts with a forwarding or their own rate limit, by id, after `after`. Needs [`Level::MAIL_OUT`].
+    /// A page of the accounts with a forwarding or their own rate limit, by id, after `after`. Needs [`Level::OUTBOUND_MAIL`].
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -325,7 +325,7 @@ impl Directory {
     ) -> Result<Page<(AccountId, OutboundSettings)>, Unavailable> {
         match self.query(&Request::OutboundSettingsPage(after), read).await? {
             Reply::OutboundSettingsPage(page) => Ok(page),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -345,7 +345,7 @@ impl Directory {
     pub async fn account(&self, id: AccountId, read: Read) -> Result<Option<Account>, Unavailable> {
         match self.query(&Request::Account(id), read).await? {
             Reply::Account(account) => Ok(account),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -356,7 +356,7 @@ impl Directory {
     pub async fn account_of(&self, address: &Address, read: Read) -> Result<Option<AccountId>, Unavailable> {
         match self.query(&Request::AccountOf(address.clone()), read).await? {
             Reply::AccountOf(account) => Ok(account),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -365,10 +365,10 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn accounts(&self, after: Option<AccountId>, read: Read) -> Result<Page<AccountSummary>, Unavailable> {
-        let limit = page_rows();
+        let limit = page_row_limit();
         match self.query(&Request::Accounts { after, limit }, read).await? {
             Reply::Accounts(page) => Ok(page),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -377,10 +377,10 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn domains(&self, after: Option<Domain>, read: Read) -> Result<Page<DomainSummary>, Unavailable> {
-        let limit = page_rows();
+        let limit = page_row_limit();
         match self.query(&Request::Domains { after, limit }, read).await? {
             Reply::Domains(page) => Ok(page),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -389,12 +389,12 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn domain_names(&self, read: Read) -> Result<Vec<Domain>, Unavailable> {
-        let mut all: Vec<Domain> = Vec::new();
+        let mut names: Vec<Domain> = Vec::new();
         loop {
-            let page = self.domains(all.last().cloned(), read).await?;
-            all.extend(page.rows.into_iter().map(|row| row.domain));
-            if !page.more {
-                return Ok(all);
+            let page = self.domains(names.last().cloned(), read).await?;
+            names.extend(page.rows.into_iter().map(|row| row.domain));
+            if !page.has_more {
+                return Ok(names);
             }
         }
     }
@@ -404,10 +404,10 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn aliases(&self, after: Option<Address>, read: Read) -> Result<Page<AliasSummary>, Unavailable> {
-        let limit = page_rows();
+        let limit = page_row_limit();
         match self.query(&Request::Aliases { after, limit }, read).await? {
             Reply::Aliases(page) => Ok(page),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -420,10 +420,10 @@ impl Directory {
         after: Option<AccountId>,
         read: Read,
     ) -> Result<Page<RemovedSummary>, Unavailable> {
-        let limit = page_rows();
+        let limit = page_row_limit();
         match self.query(&Request::Removed { after, limit }, read).await? {
             Reply::Removed(page) => Ok(page),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -434,7 +434,7 @@ impl Directory {
     pub async fn topology(&self, read: Read) -> Result<Option<Topology>, Unavailable> {
         match self.query(&Request::Topology, read).await? {
             Reply::Topology(topology) => Ok(topology),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -445,7 +445,7 @@ impl Directory {
     pub async fn sealed_authority_key(&self, read: Read) -> Result<Option<String>, Unavailable> {
         match self.query(&Request::AuthorityKey, read).await? {
             Reply::AuthorityKey(sealed) => Ok(sealed),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -456,70 +456,70 @@ impl Directory {
     pub async fn keyring(&self, name: SecretName, read: Read) -> Result<Keyring, Unavailable> {
         match self.query(&Request::Keyring(name), read).await? {
             Reply::Keyring(keyring) => Ok(keyring),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
-    /// The ACME account, and the order in progress. Needs [`Level::ONE_NAME`].
+    /// The ACME account, and the order in progress. Needs [`Level::SERVICE_ADDRESSES`].
     ///
     /// # Errors
     /// When the directory cannot answer.
     pub async fn orders(&self, read: Read) -> Result<Orders, Unavailable> {
         match self.query(&Request::Orders, read).await? {
             Reply::Orders(orders) => Ok(orders),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
-    /// The ordered certificates of all names, read page by page. Needs [`Level::ONE_NAME`].
+    /// The ordered certificates of all names, read page by page. Needs [`Level::SERVICE_ADDRESSES`].
     ///
     /// # Errors
     /// When the directory cannot answer.
     pub async fn certificate_records(&self, read: Read) -> Result<CertificateRecords, Unavailable> {
-        let mut all = CertificateRecords {
+        let mut result = CertificateRecords {
             changes: u64::MAX,
             ..CertificateRecords::default()
         };
         loop {
-            let after = all.records.keys().next_back().cloned();
+            let after = result.records.keys().next_back().cloned();
             let part = match self.query(&Request::CertificateRecords(after), read).await? {
                 Reply::CertificateRecords(part) => part,
-                other => return Err(unexpected(&other)),
+                other => return Err(unexpected_reply(&other)),
             };
-            all.changes = all.changes.min(part.changes);
-            all.records.extend(part.page.rows);
-            if !part.page.more {
-                return Ok(all);
+            result.changes = result.changes.min(part.changes);
+            result.records.extend(part.page.rows);
+            if !part.page.has_more {
+                return Ok(result);
             }
         }
     }
 
-    /// The keys that sign outgoing mail. Needs [`Level::MAIL_OUT`].
+    /// The keys that sign outgoing mail. Needs [`Level::OUTBOUND_MAIL`].
     ///
     /// # Errors
     /// When the directory cannot answer.
     pub async fn dkim_keys(&self, read: Read) -> Result<DkimKeys, Unavailable> {
         match self.query(&Request::DkimKeys, read).await? {
             Reply::DkimKeys(keys) => Ok(keys),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
-    /// How each domain is signed, read page by page. Needs [`Level::MAIL_OUT`].
+    /// How each domain is signed, read page by page. Needs [`Level::OUTBOUND_MAIL`].
     ///
     /// # Errors
     /// When the directory cannot answer.
     pub async fn dkim_domains(&self, read: Read) -> Result<BTreeMap<Domain, DkimDomain>, Unavailable> {
-        let mut all = BTreeMap::new();
+        let mut domains = BTreeMap::new();
         loop {
-            let after = all.keys().next_back().cloned();
+            let after = domains.keys().next_back().cloned();
             let page = match self.query(&Request::DkimDomains(after), read).await? {
                 Reply::DkimDomains(page) => page,
-                other => return Err(unexpected(&other)),
+                other => return Err(unexpected_reply(&other)),
             };
-            all.extend(page.rows);
-            if !page.more {
-                return Ok(all);
+            domains.extend(page.rows);
+            if !page.has_more {
+                return Ok(domains);
             }
         }
     }
@@ -531,7 +531,7 @@ impl Directory {
     pub async fn list_changes(&self, read: Read) -> Result<u64, Unavailable> {
         match self.query(&Request::ListChanges, read).await? {
             Reply::ListChanges(changes) => Ok(changes),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -539,21 +539,21 @@ impl Directory {
     ///
     /// # Errors
     /// When the directory cannot answer.
-    pub async fn list_rules(&self, which: ListSelector, read: Read) -> Result<ListRules, Unavailable> {
-        let mut all = ListRules {
+    pub async fn list_rules(&self, selector: ListSelector, read: Read) -> Result<ListRules, Unavailable> {
+        let mut result = ListRules {
             changes: u64::MAX,
             rules: Vec::new(),
         };
         loop {
-            let after = all.rules.last().map(|(name, _)| name.clone());
-            let (changes, page) = match self.query(&Request::ListRules(which, after), read).await? {
+            let after = result.rules.last().map(|(name, _)| name.clone());
+            let (changes, page) = match self.query(&Request::ListRules(selector, after), read).await? {
                 Reply::ListRules(part) => part,
-                other => return Err(unexpected(&other)),
+                other => return Err(unexpected_reply(&other)),
             };
-            all.changes = all.changes.min(changes);
-            all.rules.extend(page.rows);
-            if !page.more {
-                return Ok(all);
+            result.changes = result.changes.min(changes);
+            result.rules.extend(page.rows);
+            if !page.has_more {
+                return Ok(result);
             }
         }
     }
@@ -565,11 +565,11 @@ impl Directory {
     pub async fn events(&self, after: Option<u64>, limit: u32, read: Read) -> Result<Page<JournalEntry>, Unavailable> {
         match self.query(&Request::Events { after, limit }, read).await? {
             Reply::Events(page) => Ok(page),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
-    /// Puts a text on the service page, and returns its number. Needs [`Level::ONE_NAME`].
+    /// Puts a text on the service page, and returns its number. Needs [`Level::SERVICE_ADDRESSES`].
     ///
     /// # Errors
     /// When the change was rejected, or could not be committed in time.
@@ -582,14 +582,14 @@ impl Directory {
         }
     }
 
-    /// The announcements on the service page, oldest first. Needs [`Level::ONE_NAME`].
+    /// The announcements on the service page, oldest first. Needs [`Level::SERVICE_ADDRESSES`].
     ///
     /// # Errors
     /// When the directory cannot answer.
     pub async fn announcements(&self, read: Read) -> Result<Vec<Announcement>, Unavailable> {
         match self.query(&Request::Announcements, read).await? {
-            Reply::Announcements(all) => Ok(all),
-            other => Err(unexpected(&other)),
+            Reply::Announcements(announcements) => Ok(announcements),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -600,7 +600,7 @@ impl Directory {
     pub async fn policy(&self, read: Read) -> Result<Policy, Unavailable> {
         match self.query(&Request::Policy, read).await? {
             Reply::Policy(policy) => Ok(policy),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 
@@ -622,23 +622,23 @@ impl Directory {
         let token = match read {
             Read::Local => Token(0),
             Read::Fresh => {
-                let index = self.client.read_index(GroupId::SYSTEM, READ_INDEX_WITHIN);
+                let index = self.client.read_index(GroupId::SYSTEM, READ_INDEX_TIMEOUT);
                 index.await.map_err(Unavailable::new)?
             }
         };
         let request = Bytes::from(record::encode(request));
-        let answer = self.client.query(GroupId::SYSTEM, token, request, LOCAL_READ_WITHIN);
+        let answer = self.client.query(GroupId::SYSTEM, token, request, LOCAL_READ_TIMEOUT);
         let answer = answer.await.map_err(Unavailable::new)?;
         record::decode(&answer.reply).map_err(Unavailable::new)
     }
 }
 
-fn page_rows() -> u32 {
+fn page_row_limit() -> u32 {
     u32::try_from(PAGE_ROWS_MAX).unwrap_or(u32::MAX)
 }
 
 /// The error for an unexpected reply from a replica of another release. The error is temporary, since an upgrade may resolve it.
-fn unexpected(reply: &Reply) -> Unavailable {
+fn unexpected_reply(reply: &Reply) -> Unavailable {
     match reply {
         Reply::Unreadable(reason) => Unavailable::new(format_args!("the replica cannot decode the query: {reason}")),
         _ => Unavailable::new("the replica's reply does not match the query"),
@@ -656,7 +656,7 @@ mod tests {
 
     fn with_ann() -> (SystemGroup, Directory, AccountId) {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
+        let ann = replica.add_active_account("ann@a.org");
         let client = replica.into_group();
         let directory = Directory::new(client.clone());
         (client, directory, ann)
@@ -666,8 +666,8 @@ mod tests {
     async fn positive_local_answer_is_served_without_a_leader() {
         let (client, directory, ann) = with_ann();
         client.set(GroupId::SYSTEM, Fault::NoLeader);
-        let found = directory.resolve(&address("ann@a.org")).await.unwrap();
-        assert_eq!(found.accounts[0].account, ann);
+        let route = directory.resolve(&address("ann@a.org")).await.unwrap();
+        assert_eq!(route.accounts[0].account, ann);
         assert!(directory.may_send_as(ann, &address("ann@a.org")).await.unwrap());
         let record = directory.login_record("ann", Read::Local).await.unwrap().unwrap();
         assert_eq!(record.account, ann);
@@ -687,7 +687,7 @@ mod tests {
         }
         assert!(directory.may_send_as(ann, &address("bob@a.org")).await.is_err());
         assert!(directory.login_record("bob", Read::Fresh).await.is_err());
-        client.heal();
+        client.clear_faults();
         let error = directory.resolve(&address("bob@a.org")).await.unwrap_err();
         assert_eq!(error, ResolveError::NoSuchUser);
         let error = directory.resolve(&address("ann@elsewhere.org")).await.unwrap_err();
@@ -705,8 +705,8 @@ mod tests {
             targets: vec![Target::Account(ann)],
         };
         assert_eq!(directory.change(command).await, Ok(ChangeReply::Done));
-        let found = directory.resolve(&address("info@a.org")).await.unwrap();
-        assert_eq!(found.accounts[0].account, ann);
+        let route = directory.resolve(&address("info@a.org")).await.unwrap();
+        assert_eq!(route.accounts[0].account, ann);
         client.set(GroupId::SYSTEM, Fault::NoLeader);
         assert!(
             !directory
@@ -746,8 +746,8 @@ mod tests {
         assert!(!new.resumed);
         let error = directory.resolve(&address("bob@a.org")).await.unwrap_err();
         assert!(error == ResolveError::NotReady && !error.is_permanent());
-        let again = directory.add_account(command).await.unwrap();
-        assert_eq!((again.account, again.resumed), (new.account, true));
+        let retried = directory.add_account(command).await.unwrap();
+        assert_eq!((retried.account, retried.resumed), (new.account, true));
         let account = new.account;
         directory.change(ActivateAccount { account }).await.unwrap();
         assert_eq!(
@@ -764,24 +764,30 @@ mod tests {
     async fn rejected_change_has_a_reason_and_lost_quorum_is_uncertain() {
         let (client, directory, _) = with_ann();
         let account = AccountId(77);
-        let refused = directory.change(RemoveAccount { account }).await.unwrap_err();
-        assert_eq!(refused, ChangeError::Rejected(Rejection::NoSuchAccount { account }));
+        let rejection = directory.change(RemoveAccount { account }).await.unwrap_err();
+        assert_eq!(rejection, ChangeError::Rejected(Rejection::NoSuchAccount { account }));
         client.set(GroupId::SYSTEM, Fault::NoLeader);
-        let lost = directory.change(RemoveAccount { account }).await.unwrap_err();
-        assert!(matches!(lost, ChangeError::Proposal(ProposeError::Uncertain { .. })));
+        let uncertain_error = directory.change(RemoveAccount { account }).await.unwrap_err();
+        assert!(matches!(
+            uncertain_error,
+            ChangeError::Proposal(ProposeError::Uncertain { .. })
+        ));
     }
 
     #[tokio::test]
     async fn level_upgrade_proceeds_group_by_group() {
         let (_, directory, _) = with_ann();
         for node in 1..=3 {
-            let at = directory.report_version(version_report(node, 1)).await.unwrap();
-            assert_eq!(at, LevelMark::default());
+            let level_mark = directory.report_version(version_report(node, 1)).await.unwrap();
+            assert_eq!(level_mark, LevelMark::default());
         }
         directory.raise_level(mark(1)).await.unwrap();
-        let again = directory.raise_level(mark(1)).await.unwrap_err();
+        let repeat_error = directory.raise_level(mark(1)).await.unwrap_err();
         let level = Level(1);
-        assert_eq!(again, ChangeError::Rejected(Rejection::NotTheNextLevel { level }));
+        assert_eq!(
+            repeat_error,
+            ChangeError::Rejected(Rejection::NotTheNextLevel { level })
+        );
         assert_eq!(directory.report_version(version_report(3, 1)).await, Ok(mark(1)));
         directory.record_group_level(GroupId(1), level).await.unwrap();
         let topology = directory.topology(Read::Fresh).await.unwrap().unwrap();

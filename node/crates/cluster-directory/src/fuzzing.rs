@@ -41,8 +41,8 @@ pub fn record(kind: u8, bytes: &[u8]) {
 
 fn check_round_trip<T: Encode<()> + for<'b> Decode<'b, ()>>(bytes: &[u8]) {
     if let Ok(value) = record::decode::<T>(bytes) {
-        let once = record::encode(&value);
-        let again: T = record::decode(&once).expect("what was written can be read");
-        assert_eq!(record::encode(&again), once);
+        let encoded = record::encode(&value);
+        let decoded: T = record::decode(&encoded).expect("what was written can be read");
+        assert_eq!(record::encode(&decoded), encoded);
     }
 }

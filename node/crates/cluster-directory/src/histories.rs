@@ -18,18 +18,18 @@ use super::record::{Account, AccountState, Alias, DomainKind, DomainRecord, Grou
 use super::references;
 use super::rejection::Rejection;
 use super::rows;
-use super::testing::{Replica, address, ask, credential, domain, mark, resolve, version_report};
+use super::testing::{Replica, address, credential, domain, mark, query_view, resolve, version_report};
 
 // Few names, so that the commands of one history interact.
 const DOMAINS: [&str; 2] = ["a.org", "b.org"];
-const LOCALS: [&str; 3] = ["ann", "ann+x", "postmaster"];
+const LOCAL_PARTS: [&str; 3] = ["ann", "ann+x", "postmaster"];
 
 fn any_domain() -> impl Strategy<Value = Domain> + Clone {
     prop::sample::select(DOMAINS.as_slice()).prop_map(domain)
 }
 
 fn any_address() -> impl Strategy<Value = Address> + Clone {
-    let local = prop::sample::select(LOCALS.as_slice());
+    let local = prop::sample::select(LOCAL_PARTS.as_slice());
     (local, any_domain()).prop_map(|(local, domain)| Address::of(local, domain).expect("an address"))
 }
 
@@ -69,13 +69,13 @@ fn any_account_command() -> impl Strategy<Value = DirectoryCommand> {
 }
 
 fn any_removal_command() -> impl Strategy<Value = DirectoryCommand> {
-    let kept = (any_account(), 0..8_000_u64);
+    let retention = (any_account(), 0..8_000_u64);
     prop_oneof![
         2 => any_account().prop_map(|account| RemoveAccount { account }).prop_map(DirectoryCommand::from),
         2 => any_account()
             .prop_map(|account| RestoreAccount { account, credentials: vec![credential("z")] })
             .prop_map(DirectoryCommand::from),
-        1 => kept.prop_map(|(account, kept_ms)| BeginErasure { account, retention_ms: kept_ms }).prop_map(DirectoryCommand::from),
+        1 => retention.prop_map(|(account, kept_ms)| BeginErasure { account, retention_ms: kept_ms }).prop_map(DirectoryCommand::from),
         1 => any_account().prop_map(|account| EndErasure { account }).prop_map(DirectoryCommand::from),
     ]
 }
@@ -99,7 +99,7 @@ fn any_domain_command() -> impl Strategy<Value = DirectoryCommand> {
     prop_oneof![
         3 => any_domain().prop_map(|domain| AddDomain { domain }).prop_map(DirectoryCommand::from),
         1 => any_domain().prop_map(|domain| RemoveDomain { domain }).prop_map(DirectoryCommand::from),
-        1 => (any_domain(), any_domain()).prop_map(|(alias, of)| AddDomainAlias { alias, of }).prop_map(DirectoryCommand::from),
+        1 => (any_domain(), any_domain()).prop_map(|(alias, of)| AddDomainAlias { alias, target_domain: of }).prop_map(DirectoryCommand::from),
         1 => any_domain().prop_map(|alias| RemoveDomainAlias { alias }).prop_map(DirectoryCommand::from),
         1 => (any_domain(), any::<bool>())
             .prop_map(|(domain, on)| SetPolicy { changes: vec![PolicyChange::Detail { domain, on }] })
@@ -108,13 +108,13 @@ fn any_domain_command() -> impl Strategy<Value = DirectoryCommand> {
 }
 
 fn any_level_command() -> impl Strategy<Value = DirectoryCommand> {
-    let announced = (1..5_u8, 1..4_u32, 0..3_u32);
+    let reports = (1..5_u8, 1..4_u32, 0..3_u32);
     let at_level = (0..4_u32, 0..3_u32);
     prop_oneof![
-        2 => announced
-            .prop_map(|(node, knows, seen)| ReportVersion { shelf_level: mark(seen), ..version_report(node, knows) })
+        2 => reports
+            .prop_map(|(node, supported, shelf_mark)| ReportVersion { shelf_level: mark(shelf_mark), ..version_report(node, supported) })
             .prop_map(DirectoryCommand::from),
-        1 => (0..4_u32).prop_map(|to| RaiseLevel { to: mark(to) }).prop_map(DirectoryCommand::from),
+        1 => (0..4_u32).prop_map(|to| RaiseLevel { target: mark(to) }).prop_map(DirectoryCommand::from),
         2 => at_level
             .prop_map(|(group, level)| GroupAtLevel { group: GroupId(group), level: Level(level) })
             .prop_map(DirectoryCommand::from),
@@ -135,12 +135,12 @@ fn any_command() -> impl Strategy<Value = DirectoryCommand> {
 fn table<K: Ord, T: for<'b> minicbor::Decode<'b, ()>>(
     view: &StateView,
     table: &[u8],
-    read: impl Fn(&[u8]) -> Option<K>,
+    decode_key: impl Fn(&[u8]) -> Option<K>,
 ) -> BTreeMap<K, T> {
-    let found = rows::list(view, &KeyRange::prefix(table), usize::MAX).expect("decodes");
-    found
+    let entries = rows::list(view, &KeyRange::prefix(table), usize::MAX).expect("decodes");
+    entries
         .into_iter()
-        .map(|(row, record)| (read(&row).expect("a key"), record))
+        .map(|(row, record)| (decode_key(&row).expect("a key"), record))
         .collect()
 }
 
@@ -150,23 +150,23 @@ fn accounts(view: &StateView) -> BTreeMap<AccountId, Account> {
 
 /// The raw keys of a table, for tables whose values carry no data.
 fn keys(view: &StateView, table: &[u8]) -> BTreeSet<Vec<u8>> {
-    let mut found = BTreeSet::new();
+    let mut table_keys = BTreeSet::new();
     let mut visit = |row: &[u8], _: &[u8]| {
-        found.insert(row.to_vec());
+        table_keys.insert(row.to_vec());
         std::ops::ControlFlow::Continue(())
     };
     view.scan(&KeyRange::prefix(table), &mut visit).expect("scans");
-    found
+    table_keys
 }
 
 /// The accounts whose groups may erase their mail, or have already erased it.
 fn erased_accounts(view: &StateView) -> BTreeSet<u64> {
     let removed: BTreeMap<u64, RemovedAccount> = table(view, key::REMOVED, key::last_u64);
-    let begun = removed.into_iter().filter(|(_, record)| record.is_erased);
-    let ended = keys(view, key::ERASED)
+    let erasure_begun = removed.into_iter().filter(|(_, record)| record.is_erased);
+    let erasure_ended = keys(view, key::ERASED)
         .into_iter()
         .filter_map(|row| key::last_u64(&row));
-    begun.map(|(id, _)| id).chain(ended).collect()
+    erasure_begun.map(|(id, _)| id).chain(erasure_ended).collect()
 }
 
 /// The level of the cluster, and those of its groups.
@@ -182,7 +182,7 @@ fn check(view: &StateView) {
     let accounts = accounts(view);
     let aliases: BTreeMap<Address, Alias> = table(view, key::ALIASES, |row| key::address_of(key::ALIASES, row));
     check_addresses(view, &accounts, &aliases);
-    check_naming(view, &aliases);
+    check_references(view, &aliases);
     let removed: BTreeMap<u64, RemovedAccount> = table(view, key::REMOVED, key::last_u64);
     let erased = keys(view, key::ERASED);
     let erased = erased.iter().map(|row| key::last_u64(row).expect("an id"));
@@ -194,9 +194,9 @@ fn check(view: &StateView) {
         .chain(erased)
         .collect();
     allocated.sort_unstable();
-    let all: Vec<_> = (1..next).collect();
+    let expected_ids: Vec<_> = (1..next).collect();
     assert_eq!(
-        allocated, all,
+        allocated, expected_ids,
         "an id was skipped, lost, given twice, or is in two states"
     );
     let groups: BTreeMap<u32, Group> = table(view, key::GROUPS, key::last_u32);
@@ -207,19 +207,19 @@ fn check(view: &StateView) {
 }
 
 fn check_addresses(view: &StateView, accounts: &BTreeMap<AccountId, Account>, aliases: &BTreeMap<Address, Alias>) {
-    let mut listed = BTreeSet::new();
+    let mut address_keys = BTreeSet::new();
     for (id, account) in accounts {
         assert!(account.primary().is_some(), "account {id} has no address");
         for address in &account.addresses {
             assert_eq!(rows::owner(view, address).expect("reads"), Some(*id), "{address}");
             assert!(
-                listed.insert(key::address(address)),
+                address_keys.insert(key::address(address)),
                 "{address} belongs to two accounts"
             );
             assert!(!aliases.contains_key(address), "{address} is an alias, too");
         }
     }
-    assert_eq!(keys(view, key::ADDRESSES), listed, "an address leads to nobody");
+    assert_eq!(keys(view, key::ADDRESSES), address_keys, "an address leads to nobody");
     let domains: BTreeMap<String, DomainRecord> = table(view, key::DOMAINS, |row| {
         key::domain_of(row).map(|domain| domain.to_string())
     });
@@ -234,21 +234,21 @@ fn check_addresses(view: &StateView, accounts: &BTreeMap<AccountId, Account>, al
             "{address} lies in a domain alias"
         );
     }
-    let mut other_names = BTreeSet::new();
+    let mut domain_alias_keys = BTreeSet::new();
     for (name, record) in &domains {
         if let DomainKind::AliasOf(of) = &record.kind {
             assert!(
                 matches!(domains[of.as_str()].kind, DomainKind::Own { .. }),
                 "{name} leads nowhere"
             );
-            other_names.insert(key::domain_alias(of, &domain(name)));
+            domain_alias_keys.insert(key::domain_alias(of, &domain(name)));
         }
     }
-    assert_eq!(keys(view, key::DOMAIN_ALIASES), other_names);
+    assert_eq!(keys(view, key::DOMAIN_ALIASES), domain_alias_keys);
 }
 
 /// Every reference has its index row, no row is left over, and every target exists.
-fn check_naming(view: &StateView, aliases: &BTreeMap<Address, Alias>) {
+fn check_references(view: &StateView, aliases: &BTreeMap<Address, Alias>) {
     let mut references: Vec<(Target, String, u8)> = Vec::new();
     for (address, alias) in aliases {
         assert!(!alias.targets.is_empty(), "{address} names nobody");
@@ -292,12 +292,12 @@ fn check_naming(view: &StateView, aliases: &BTreeMap<Address, Alias>) {
 fn check_resolution(view: &StateView) {
     let accounts = accounts(view);
     for domain in DOMAINS {
-        for local in LOCALS.iter().chain(&["nobody", "ann+y"]) {
-            if let Resolution::Found(found) = resolve(view, &format!("{local}@{domain}")) {
-                assert!(!found.is_empty());
-                let ids: BTreeSet<_> = found.iter().map(|recipient| recipient.account).collect();
-                assert_eq!(ids.len(), found.len(), "an account twice");
-                for recipient in found {
+        for local in LOCAL_PARTS.iter().chain(&["nobody", "ann+y"]) {
+            if let Resolution::Found(recipients) = resolve(view, &format!("{local}@{domain}")) {
+                assert!(!recipients.is_empty());
+                let ids: BTreeSet<_> = recipients.iter().map(|recipient| recipient.account).collect();
+                assert_eq!(ids.len(), recipients.len(), "an account twice");
+                for recipient in recipients {
                     let account = &accounts[&recipient.account];
                     assert_eq!((account.state, account.group), (AccountState::Active, recipient.group));
                 }
@@ -371,11 +371,11 @@ fn commands_of_version_1_stay_readable() {
         "018201818163622e63",
     );
     check(&DirectoryCommand::from(ActivateAccount { account }), "018206818107");
-    let kept_ms = 5;
+    let duration_ms = 5;
     check(
         &DirectoryCommand::from(BeginErasure {
             account,
-            retention_ms: kept_ms,
+            retention_ms: duration_ms,
         }),
         "0182181981820705",
     );
@@ -408,7 +408,7 @@ fn commands_of_version_1_stay_readable() {
         "0182181c818450070707070707070707070707070707070165302e312e30820060",
     );
     check(
-        &DirectoryCommand::from(RaiseLevel { to: mark(1) }),
+        &DirectoryCommand::from(RaiseLevel { target: mark(1) }),
         "0182181d8181820165302e312e30",
     );
     let (group, level) = (GroupId(2), Level(1));
@@ -431,7 +431,7 @@ fn commands_of_version_1_stay_readable() {
 #[test]
 fn i29_readers_see_the_old_directory_or_the_new_one() {
     let mut replica = Replica::with_domain("a.org");
-    let account = replica.active("ann@a.org");
+    let account = replica.add_active_account("ann@a.org");
     let store = replica.store();
     let done = std::sync::atomic::AtomicBool::new(false);
     std::thread::scope(|scope| {
@@ -450,7 +450,7 @@ fn i29_readers_see_the_old_directory_or_the_new_one() {
             let credentials = vec![credential(&name), credential(&name)];
             replica.apply_ok(SetCredentials { account, credentials });
             replica.add_address(account, "second@a.org");
-            replica.alias("info@a.org", &["second@a.org"]);
+            replica.add_alias("info@a.org", &["second@a.org"]);
             let address = address("info@a.org");
             replica.apply_ok(RemoveAlias {
                 address,
@@ -466,18 +466,18 @@ fn i29_readers_see_the_old_directory_or_the_new_one() {
 
 /// Login and send-as data are consistent within any one view.
 fn check_sending(view: &StateView, account: AccountId) {
-    let Reply::Login(LoginReply::Known(login)) = ask(view, &Request::Login("ann".to_owned())) else {
+    let Reply::Login(LoginReply::Known(login)) = query_view(view, &Request::Login("ann".to_owned())) else {
         panic!("log-in is gone")
     };
     assert_eq!(login.account, account);
     let values: BTreeSet<_> = login.credentials.iter().map(|credential| &credential.value).collect();
     assert_eq!(values.len(), 1, "credentials of two generations");
-    let Reply::Identities(identities) = ask(view, &Request::Identities(account)) else {
+    let Reply::Identities(identities) = query_view(view, &Request::Identities(account)) else {
         panic!("another answer")
     };
     for address in identities {
         let request = Request::MaySendAs { account, address };
-        assert_eq!(ask(view, &request), Reply::MaySendAs(true), "{request:?}");
+        assert_eq!(query_view(view, &request), Reply::MaySendAs(true), "{request:?}");
     }
 }
 
@@ -485,7 +485,7 @@ fn check_sending(view: &StateView, account: AccountId) {
 #[test]
 fn i29_view_opened_before_a_command_stays_consistent() {
     let mut replica = Replica::with_domain("a.org");
-    let account = replica.active("ann@a.org");
+    let account = replica.add_active_account("ann@a.org");
     replica.add_address(account, "ann.b@a.org");
     let before = replica.view();
     replica.apply_ok(RemoveAccount { account });
@@ -501,15 +501,15 @@ fn i29_view_opened_before_a_command_stays_consistent() {
 #[test]
 fn changing_a_reference_leaves_no_stale_index_row() {
     let mut replica = Replica::with_domain("a.org");
-    let ann = replica.active("ann@a.org");
-    let bob = replica.active("bob@a.org");
+    let ann = replica.add_active_account("ann@a.org");
+    let bob = replica.add_active_account("bob@a.org");
     for target in [Some(ann), Some(bob), None] {
         let target = target.map(Target::Account);
         let changes = vec![PolicyChange::Postmaster(target.clone())];
         replica.apply_ok(SetPolicy { changes });
-        let left: Vec<_> = keys(&replica.view(), key::REFERENCES).into_iter().collect();
+        let remaining: Vec<_> = keys(&replica.view(), key::REFERENCES).into_iter().collect();
         let expected: Vec<_> = target.iter().map(|target| key::reference(target, 3, "")).collect();
-        assert_eq!(left, expected);
+        assert_eq!(remaining, expected);
     }
     assert!(references::ensure_unreferenced(&replica.view(), &Target::Account(bob)).is_ok());
 }

@@ -27,7 +27,7 @@ pub(super) const REMOVED: &[u8] = &[0x15];
 /// The domain aliases of a domain.
 pub(super) const DOMAIN_ALIASES: &[u8] = &[0x16];
 pub(super) const ERASED: &[u8] = &[0x17];
-pub(super) const SENDING: &[u8] = &[0x18];
+pub(super) const SEND_AS_STATES: &[u8] = &[0x18];
 
 /// The key of the cluster's CA, sealed.
 pub(super) const AUTHORITY: &[u8] = &[0x20];
@@ -140,8 +140,8 @@ pub(super) fn erased(id: AccountId) -> Vec<u8> {
     [ERASED, &id.0.to_be_bytes()].concat()
 }
 
-pub(super) fn sending(id: AccountId) -> Vec<u8> {
-    [SENDING, &id.0.to_be_bytes()].concat()
+pub(super) fn send_as_state(id: AccountId) -> Vec<u8> {
+    [SEND_AS_STATES, &id.0.to_be_bytes()].concat()
 }
 
 pub(super) fn outbound_settings(id: AccountId) -> Vec<u8> {
@@ -166,17 +166,17 @@ pub(super) fn rule_of(key: &[u8]) -> Option<RuleName> {
     })
 }
 
-fn of_address(table: &[u8], address: &Address) -> Vec<u8> {
+fn address_key(table: &[u8], address: &Address) -> Vec<u8> {
     let domain = address.domain().as_str().as_bytes();
     [table, domain, SEPARATOR, address.local().as_bytes()].concat()
 }
 
 pub(super) fn address(address: &Address) -> Vec<u8> {
-    of_address(ADDRESSES, address)
+    address_key(ADDRESSES, address)
 }
 
 pub(super) fn alias(address: &Address) -> Vec<u8> {
-    of_address(ALIASES, address)
+    address_key(ALIASES, address)
 }
 
 /// The key prefix of the rows of `table` (addresses or aliases) in `domain`.
@@ -187,10 +187,10 @@ pub(super) fn domain_prefix(table: &[u8], domain: &Domain) -> Vec<u8> {
 /// The key prefix of all references to `target`.
 pub(super) fn reference_prefix(target: &Target) -> Vec<u8> {
     match target {
-        Target::Address(address) => [&of_address(&[REFERENCES, TARGET_ADDRESS].concat(), address), SEPARATOR].concat(),
+        Target::Address(address) => [&address_key(&[REFERENCES, TARGET_ADDRESS].concat(), address), SEPARATOR].concat(),
         Target::Account(id) => [REFERENCES, TARGET_ACCOUNT, &id.0.to_be_bytes()].concat(),
         Target::Remote(address) | Target::RemoteCased(address, _) => {
-            [&of_address(&[REFERENCES, TARGET_REMOTE].concat(), address), SEPARATOR].concat()
+            [&address_key(&[REFERENCES, TARGET_REMOTE].concat(), address), SEPARATOR].concat()
         }
     }
 }
@@ -200,8 +200,8 @@ pub(super) fn reference(target: &Target, kind: u8, referrer: &str) -> Vec<u8> {
     [reference_prefix(target).as_slice(), &[kind], referrer.as_bytes()].concat()
 }
 
-pub(super) fn domain_alias(of: &Domain, alias: &Domain) -> Vec<u8> {
-    [&domain_prefix(DOMAIN_ALIASES, of), alias.as_str().as_bytes()].concat()
+pub(super) fn domain_alias(target: &Domain, alias: &Domain) -> Vec<u8> {
+    [&domain_prefix(DOMAIN_ALIASES, target), alias.as_str().as_bytes()].concat()
 }
 
 /// The number at the end of a key of accounts, groups or replicas; `None` when the key has another shape.

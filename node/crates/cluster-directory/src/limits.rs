@@ -57,7 +57,7 @@ pub const FOREIGN_FROMS_MAX: usize = 20;
 pub const FOREIGN_FROM_BYTES_MAX: usize = 512;
 
 /// Time by the log's clock after which a new foreign From record may replace an old record: one day.
-pub const FOREIGN_FROM_RENEWED_MS: u64 = 86_400_000;
+pub const FOREIGN_FROM_RENEWAL_INTERVAL_MS: u64 = 86_400_000;
 
 /// Bytes of the name of a node or a shelf.
 pub const NAME_BYTES_MAX: usize = 64;
@@ -67,10 +67,10 @@ pub const MACHINE_TEXT_BYTES_MAX: usize = 255;
 /// Public addresses and ports of a node, together.
 pub const PUBLIC_ENTRIES_MAX: usize = 64;
 /// Maximum number of nodes over a cluster's lifetime, including removed nodes.
-pub const NODES_EVER_MAX: usize = 4_096;
+pub const LIFETIME_NODES_MAX: usize = 4_096;
 /// Maximum number of shelves over a cluster's lifetime, including removed shelves.
-pub const SHELVES_EVER_MAX: usize = 32_768;
-const _: () = assert!(FOUND_ROWS_MAX <= NODES_EVER_MAX && NODES_EVER_MAX <= SHELVES_EVER_MAX);
+pub const LIFETIME_SHELVES_MAX: usize = 32_768;
+const _: () = assert!(BOOTSTRAP_ROWS_MAX <= LIFETIME_NODES_MAX && LIFETIME_NODES_MAX <= LIFETIME_SHELVES_MAX);
 /// Bytes of the sealed key of the cluster's CA, as text.
 pub const SEALED_KEY_BYTES_MAX: usize = 8 << 10;
 
@@ -87,27 +87,27 @@ pub const ORDER_STEP_BYTES_MAX: usize = 32 << 10;
 pub const DKIM_STEP_BYTES_MAX: usize = 64 << 10;
 
 /// How long a DKIM key is retained after its last signature, in milliseconds. Queues retry a message for five days.
-pub const DKIM_KEPT_MS: u64 = 7 * 86_400_000;
+pub const DKIM_KEY_RETENTION_MS: u64 = 7 * 86_400_000;
 
 /// Bytes of the name of a release, such as `0.1.0`.
-pub const PROGRAM_BYTES_MAX: usize = 64;
+pub const RELEASE_NAME_BYTES_MAX: usize = 64;
 
 /// Nodes, shelves and groups at bootstrap; the limit applies to each separately.
-pub const FOUND_ROWS_MAX: usize = 1_024;
+pub const BOOTSTRAP_ROWS_MAX: usize = 1_024;
 
 /// Replicas at bootstrap.
-pub const FOUND_REPLICAS_MAX: usize = 8_192;
+pub const BOOTSTRAP_REPLICAS_MAX: usize = 8_192;
 
 /// Rows of replicas. Below level 4 the rows of retired replicas are never deleted, so at least half are reserved for successors.
 pub const REPLICAS_MAX: usize = 65_536;
 
-const _: () = assert!(FOUND_REPLICAS_MAX * 2 <= REPLICAS_MAX);
+const _: () = assert!(BOOTSTRAP_REPLICAS_MAX * 2 <= REPLICAS_MAX);
 
 /// The number of account, group and replica ids that are skipped after the directory is recovered without its last entries. It
 /// exceeds the number of ids that those entries can have allocated.
-pub const NUMBERS_SKIPPED: u32 = 1 << 20;
+pub const RECOVERY_ID_GAP: u32 = 1 << 20;
 
-const _: () = assert!(NUMBERS_SKIPPED as usize > REPLICAS_MAX);
+const _: () = assert!(RECOVERY_ID_GAP as usize > REPLICAS_MAX);
 
 /// Rows of one page of a listing.
 pub const PAGE_ROWS_MAX: usize = 500;
@@ -116,7 +116,7 @@ pub const PAGE_ROWS_MAX: usize = 500;
 pub const PAGE_BYTES_MAX: usize = 256 << 10;
 
 /// Events in one command. A node with a problem reports only a few events, and uses several commands if needed.
-pub const EVENTS_AT_ONCE_MAX: usize = 16;
+pub const EVENTS_BATCH_MAX: usize = 16;
 
 /// Bytes of an event's kind.
 pub const EVENT_KIND_BYTES_MAX: usize = 40;
@@ -128,16 +128,16 @@ pub const EVENT_LINE_BYTES_MAX: usize = 500;
 pub const EVENT_EVIDENCE_MAX: usize = 20;
 
 /// Events that the journal retains: enough for years of a healthy cluster, or for a long incident.
-pub const EVENTS_KEPT: u64 = 10_000;
+pub const JOURNAL_EVENTS_MAX: u64 = 10_000;
 
 /// The number of recent events that are checked for duplicates.
-pub const EVENTS_LOOKED_BACK: u64 = 200;
+pub const EVENT_DEDUP_WINDOW: u64 = 200;
 
 /// Bytes of one announcement on the service page.
 pub const ANNOUNCEMENT_BYTES_MAX: usize = 2_000;
 
 /// Announcements that the directory retains. Adding another drops the oldest.
-pub const ANNOUNCEMENTS_KEPT: usize = 50;
+pub const ANNOUNCEMENTS_MAX: usize = 50;
 
 /// Rules of all allow and deny lists together. Every node keeps them in memory.
 pub const LIST_RULES_MAX: usize = 100_000;
@@ -146,65 +146,71 @@ pub const LIST_RULES_MAX: usize = 100_000;
 pub const LIST_TEXT_BYTES_MAX: usize = 512;
 
 /// Rules whose hits one command counts.
-pub const LIST_HITS_AT_ONCE_MAX: usize = 1_000;
+pub const LIST_HITS_BATCH_MAX: usize = 1_000;
 
 const _: () = assert!(LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX < LIST_TEXT_BYTES_MAX);
-const _: () = assert!(LIST_HITS_AT_ONCE_MAX * (LIST_TEXT_BYTES_MAX + 32) < PAYLOAD_BYTES_MAX);
+const _: () = assert!(LIST_HITS_BATCH_MAX * (LIST_TEXT_BYTES_MAX + 32) < PAYLOAD_BYTES_MAX);
 
 /// Bytes of the address of a backup destination, with its wrapped key and credential.
-pub const BACKUP_PLACE_BYTES_MAX: usize = 384 << 10;
+pub const BACKUP_DESTINATION_BYTES_MAX: usize = 384 << 10;
 
 /// Days between two scheduled runs of the backup.
 pub const BACKUP_DAYS_MAX: u32 = 365;
 
 /// Seconds between two archived segments of the log of a group that changes.
-pub const BACKUP_LOG_EVERY_S_MAX: u32 = 3_600;
+pub const BACKUP_LOG_INTERVAL_S_MAX: u32 = 3_600;
 
 /// Bytes that the directory stores of a group's archiving error.
 pub const BACKUP_ERROR_BYTES_MAX: usize = 400;
 
-const _: () = assert!(2 * BACKUP_PLACE_BYTES_MAX + 64 < PAYLOAD_BYTES_MAX);
+const _: () = assert!(2 * BACKUP_DESTINATION_BYTES_MAX + 64 < PAYLOAD_BYTES_MAX);
 
 /// Timeout for one read of the local replica.
-pub const LOCAL_READ_WITHIN: Duration = Duration::from_secs(2);
+pub const LOCAL_READ_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Timeout for ReadIndex on the system group. A failover takes about two seconds. RCPT may wait minutes (RFC 5321 4.5.3.2.3), but
 /// users who are logging in will not.
-pub const READ_INDEX_WITHIN: Duration = Duration::from_secs(5);
+pub const READ_INDEX_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Timeout for a change to the directory.
-pub const CHANGE_WITHIN: Duration = Duration::from_secs(15);
+pub const CHANGE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The maximum encoded size of an address, including framing.
 const ADDRESS_ENCODED_MAX: usize = LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX + 16;
 
 /// The maximum encoded size of a node, shelf or replica.
-const FOUND_ROW_ENCODED_MAX: usize = NAME_BYTES_MAX + 2 * 17 + 16;
+const BOOTSTRAP_ROW_ENCODED_MAX: usize = NAME_BYTES_MAX + 2 * 17 + 16;
 
 const _: () = assert!(ALIAS_TARGETS_MAX * ADDRESS_ENCODED_MAX < PAYLOAD_BYTES_MAX);
 const _: () = assert!(CREDENTIALS_MAX * (SCHEME_BYTES_MAX + CREDENTIAL_BYTES_MAX + 16) < PAYLOAD_BYTES_MAX);
-const _: () = assert!(3 * FOUND_ROWS_MAX * FOUND_ROW_ENCODED_MAX + FOUND_REPLICAS_MAX * 40 < PAYLOAD_BYTES_MAX);
-const _: () = assert!(EVENTS_AT_ONCE_MAX * (EVENT_EVIDENCE_MAX + 2) * (EVENT_LINE_BYTES_MAX + 8) < PAYLOAD_BYTES_MAX);
-const _: () = assert!((EVENTS_AT_ONCE_MAX as u64) < EVENTS_LOOKED_BACK && EVENTS_LOOKED_BACK < EVENTS_KEPT);
-const _: () = assert!(ANNOUNCEMENTS_KEPT * (ANNOUNCEMENT_BYTES_MAX + 32) < PAGE_BYTES_MAX);
+const _: () =
+    assert!(3 * BOOTSTRAP_ROWS_MAX * BOOTSTRAP_ROW_ENCODED_MAX + BOOTSTRAP_REPLICAS_MAX * 40 < PAYLOAD_BYTES_MAX);
+const _: () = assert!(EVENTS_BATCH_MAX * (EVENT_EVIDENCE_MAX + 2) * (EVENT_LINE_BYTES_MAX + 8) < PAYLOAD_BYTES_MAX);
+const _: () = assert!((EVENTS_BATCH_MAX as u64) < EVENT_DEDUP_WINDOW && EVENT_DEDUP_WINDOW < JOURNAL_EVENTS_MAX);
+const _: () = assert!(ANNOUNCEMENTS_MAX * (ANNOUNCEMENT_BYTES_MAX + 32) < PAGE_BYTES_MAX);
 const _: () = assert!(ALIAS_TARGETS_MAX <= EXPANSION_RECIPIENTS_MAX);
 const _: () = assert!(EXPANSION_RECIPIENTS_MAX * 2 < EXPANSION_ROWS_MAX);
 const _: () = assert!(SEND_AS_RIGHTS_MAX * ADDRESS_ENCODED_MAX < PAYLOAD_BYTES_MAX);
 const _: () = assert!(LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX < FOREIGN_FROM_BYTES_MAX);
 const _: () = assert!(ACCOUNT_ADDRESSES_MAX <= IDENTITIES_MAX);
-const _: () = assert!(LOCAL_READ_WITHIN.as_millis() < READ_INDEX_WITHIN.as_millis());
-const _: () = assert!(READ_INDEX_WITHIN.as_millis() < CHANGE_WITHIN.as_millis());
+const _: () = assert!(LOCAL_READ_TIMEOUT.as_millis() < READ_INDEX_TIMEOUT.as_millis());
+const _: () = assert!(READ_INDEX_TIMEOUT.as_millis() < CHANGE_TIMEOUT.as_millis());
 
 mail_model::limits_table!("mailstore: directory":
-    ACCOUNT_ADDRESSES_MAX, CREDENTIALS_MAX, SCHEME_BYTES_MAX, CREDENTIAL_BYTES_MAX, ALIAS_TARGETS_MAX, FORWARDING_TARGETS_MAX,
-    EXPANSION_DEPTH_MAX, EXPANSION_ROWS_MAX, EXPANSION_RECIPIENTS_MAX, IDENTITIES_MAX, NAME_BYTES_MAX,
-    APP_PASSWORDS_MAX, APP_PASSWORD_NAME_BYTES_MAX,
-    ANNOUNCEMENT_BYTES_MAX, ANNOUNCEMENTS_KEPT, MACHINE_TEXT_BYTES_MAX, NODES_EVER_MAX, SHELVES_EVER_MAX, PUBLIC_ENTRIES_MAX,
-    SEALED_KEY_BYTES_MAX, PROGRAM_BYTES_MAX, FOUND_ROWS_MAX, FOUND_REPLICAS_MAX, REPLICAS_MAX, NUMBERS_SKIPPED,
-    PAGE_ROWS_MAX, PAGE_BYTES_MAX, EVENTS_AT_ONCE_MAX, EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_MAX, EVENT_EVIDENCE_MAX,
-    DKIM_STEP_BYTES_MAX, DKIM_KEPT_MS, EVENTS_KEPT, EVENTS_LOOKED_BACK, LOCAL_READ_WITHIN, READ_INDEX_WITHIN, CHANGE_WITHIN,
-    SEND_AS_RIGHTS_MAX, SEND_AS_HOSTS_MAX, POLICY_TEXT_BYTES_MAX, FOREIGN_FROMS_MAX, FOREIGN_FROM_BYTES_MAX,
-    FOREIGN_FROM_RENEWED_MS, ENVELOPE_BYTES_MAX, ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX,
-    BACKUP_PLACE_BYTES_MAX, BACKUP_DAYS_MAX, BACKUP_LOG_EVERY_S_MAX, BACKUP_ERROR_BYTES_MAX,
-    LIST_RULES_MAX, LIST_TEXT_BYTES_MAX, LIST_HITS_AT_ONCE_MAX,
+    ACCOUNT_ADDRESSES_MAX, CREDENTIALS_MAX, SCHEME_BYTES_MAX, CREDENTIAL_BYTES_MAX, ALIAS_TARGETS_MAX,
+    FORWARDING_TARGETS_MAX, EXPANSION_DEPTH_MAX, EXPANSION_ROWS_MAX, EXPANSION_RECIPIENTS_MAX, IDENTITIES_MAX,
+    NAME_BYTES_MAX, APP_PASSWORDS_MAX, APP_PASSWORD_NAME_BYTES_MAX, ANNOUNCEMENT_BYTES_MAX,
+    ANNOUNCEMENTS_MAX as "ANNOUNCEMENTS_KEPT", MACHINE_TEXT_BYTES_MAX, LIFETIME_NODES_MAX as "NODES_EVER_MAX",
+    LIFETIME_SHELVES_MAX as "SHELVES_EVER_MAX", PUBLIC_ENTRIES_MAX, SEALED_KEY_BYTES_MAX,
+    RELEASE_NAME_BYTES_MAX as "PROGRAM_BYTES_MAX", BOOTSTRAP_ROWS_MAX as "FOUND_ROWS_MAX",
+    BOOTSTRAP_REPLICAS_MAX as "FOUND_REPLICAS_MAX", REPLICAS_MAX, RECOVERY_ID_GAP as "NUMBERS_SKIPPED", PAGE_ROWS_MAX,
+    PAGE_BYTES_MAX, EVENTS_BATCH_MAX as "EVENTS_AT_ONCE_MAX", EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_MAX,
+    EVENT_EVIDENCE_MAX, DKIM_STEP_BYTES_MAX, DKIM_KEY_RETENTION_MS as "DKIM_KEPT_MS",
+    JOURNAL_EVENTS_MAX as "EVENTS_KEPT", EVENT_DEDUP_WINDOW as "EVENTS_LOOKED_BACK",
+    LOCAL_READ_TIMEOUT as "LOCAL_READ_WITHIN", READ_INDEX_TIMEOUT as "READ_INDEX_WITHIN",
+    CHANGE_TIMEOUT as "CHANGE_WITHIN", SEND_AS_RIGHTS_MAX, SEND_AS_HOSTS_MAX, POLICY_TEXT_BYTES_MAX, FOREIGN_FROMS_MAX,
+    FOREIGN_FROM_BYTES_MAX, FOREIGN_FROM_RENEWAL_INTERVAL_MS as "FOREIGN_FROM_RENEWED_MS", ENVELOPE_BYTES_MAX,
+    ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX, BACKUP_DESTINATION_BYTES_MAX as "BACKUP_PLACE_BYTES_MAX", BACKUP_DAYS_MAX,
+    BACKUP_LOG_INTERVAL_S_MAX as "BACKUP_LOG_EVERY_S_MAX", BACKUP_ERROR_BYTES_MAX, LIST_RULES_MAX, LIST_TEXT_BYTES_MAX,
+    LIST_HITS_BATCH_MAX as "LIST_HITS_AT_ONCE_MAX",
 );

@@ -7,7 +7,7 @@
 
 use bytes::Bytes;
 use mail_model::{Level, LogIndex, ReplicaId};
-use replication::{AppliedAt, GivenUpReplicas, ShelfError, StateMachine, StateTxn, StateView};
+use replication::{AppliedAt, DirectoryRetiredReplicas, ShelfError, StateMachine, StateTxn, StateView};
 
 use super::command::{ChangeReply, DirectoryCommand, RecoverFromReplica};
 use super::query;
@@ -19,13 +19,13 @@ use super::rejection::{CommandError, Rejection};
 pub struct DirectoryMachine;
 
 impl StateMachine for DirectoryMachine {
-    fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt, payload: &[u8]) -> Result<Vec<u8>, ShelfError> {
-        if at.blob_len.is_some() {
+    fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt, payload: &[u8]) -> Result<Vec<u8>, ShelfError> {
+        if applied.blob_len.is_some() {
             // No command of the directory carries a blob, so nothing would ever refer to this one.
-            txn.free_blob(at.index);
+            txn.free_blob(applied.index);
         }
         let outcome = match record::decode::<DirectoryCommand>(payload) {
-            Ok(command) => command.apply(txn, at),
+            Ok(command) => command.apply(txn, applied),
             Err(reason) => Err(Rejection::Unreadable { reason }.into()),
         };
         match outcome {
@@ -36,7 +36,7 @@ impl StateMachine for DirectoryMachine {
     }
 
     /// The directory's rows are small and few, and an administrator may need directory commands to free space.
-    fn grows(&self, _: &[u8]) -> bool {
+    fn increases_disk_usage(&self, _: &[u8]) -> bool {
         false
     }
 
@@ -48,12 +48,12 @@ impl StateMachine for DirectoryMachine {
         Ok(Vec::new())
     }
 
-    fn first_after_recovery(&self, replica: ReplicaId) -> Option<Bytes> {
+    fn first_command_after_recovery(&self, replica: ReplicaId) -> Option<Bytes> {
         let command = DirectoryCommand::from(RecoverFromReplica { replica });
         Some(record::encode(&command).into())
     }
 
-    fn given_up(&self, view: &StateView) -> Result<GivenUpReplicas, ShelfError> {
+    fn retired_replicas(&self, view: &StateView) -> Result<DirectoryRetiredReplicas, ShelfError> {
         let topology = query::topology(view)?;
         Ok(topology.map(|topology| topology.given_up()).unwrap_or_default())
     }

@@ -15,7 +15,7 @@ use super::rejection::{CommandError, Rejection};
 use super::rows::{self, Rows};
 
 /// The value of a [`key::REFERENCES`] row is only a version; the key holds all the data.
-const VALUE: &[u8] = &[1];
+const REFERENCE_ROW_VALUE: &[u8] = &[1];
 
 /// The source of a reference to a target. The numbers of the kinds are stored.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,12 +43,17 @@ impl Referrer<'_> {
 }
 
 /// Replaces the references from `referrer` to `old_targets` with references to `new_targets`.
-pub(super) fn replace_references(txn: &mut StateTxn<'_>, referrer: &Referrer<'_>, before: &[Target], after: &[Target]) {
-    for target in before {
+pub(super) fn replace_references(
+    txn: &mut StateTxn<'_>,
+    referrer: &Referrer<'_>,
+    old_targets: &[Target],
+    new_targets: &[Target],
+) {
+    for target in old_targets {
         txn.delete(referrer.row(target));
     }
-    for target in after {
-        txn.put(referrer.row(target), VALUE);
+    for target in new_targets {
+        txn.put(referrer.row(target), REFERENCE_ROW_VALUE);
     }
 }
 
@@ -97,7 +102,7 @@ pub(super) fn ensure_unreferenced(rows: &dyn Rows, target: &Target) -> Result<()
         Some((&POSTMASTER, _)) => "the postmaster policy".to_owned(),
         Some((&FORWARDING, id)) => format!("the forwarding of account {}", String::from_utf8_lossy(id)),
         Some((_, address)) => format!("the alias {}", String::from_utf8_lossy(address)),
-        None => return Err(super::record::damaged(&row, "the reference has no referrer").into()),
+        None => return Err(super::record::damaged_row_error(&row, "the reference has no referrer").into()),
     };
     Err(Rejection::StillReferenced {
         what: target.clone(),
@@ -109,14 +114,14 @@ pub(super) fn ensure_unreferenced(rows: &dyn Rows, target: &Target) -> Result<()
 /// The aliases that refer to `target`, at most `limit`.
 pub(super) fn aliases_of(rows: &dyn Rows, target: &Target, limit: usize) -> Result<Vec<Address>, ShelfError> {
     let prefix = [key::reference_prefix(target).as_slice(), &[ALIAS]].concat();
-    let mut found = Vec::new();
+    let mut aliases = Vec::new();
     rows.scan_rows(&KeyRange::prefix(&prefix), &mut |key, _| {
-        if found.len() == limit {
+        if aliases.len() == limit {
             return ControlFlow::Break(());
         }
         let text = std::str::from_utf8(&key[prefix.len()..]).ok();
-        found.extend(text.and_then(|text| Address::new(text).ok()));
+        aliases.extend(text.and_then(|text| Address::new(text).ok()));
         ControlFlow::Continue(())
     })?;
-    Ok(found)
+    Ok(aliases)
 }

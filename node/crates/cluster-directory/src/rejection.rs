@@ -500,9 +500,9 @@ impl Rejection {
 }
 
 fn format_groups(groups: &[GroupId]) -> String {
-    let what = if groups.len() == 1 { "group" } else { "groups" };
+    let noun = if groups.len() == 1 { "group" } else { "groups" };
     let groups: Vec<String> = groups.iter().map(GroupId::to_string).collect();
-    format!("{what} {}", groups.join(", "))
+    format!("{noun} {}", groups.join(", "))
 }
 
 fn groups_below_suffix(groups: &[GroupId]) -> String {
@@ -576,15 +576,15 @@ mod tests {
 
     #[test]
     fn level_rejection_names_all_blocking_nodes_and_groups() {
-        let held_back = |nodes: &[&str], groups: &[u32]| {
+        let rejection_text = |nodes: &[&str], groups: &[u32]| {
             let nodes = nodes.iter().map(|name| (*name).to_owned()).collect();
             let groups = groups.iter().copied().map(GroupId).collect();
             Rejection::LevelUnsupported { nodes, groups }.to_string()
         };
         let nodes = "a newer release is needed on n1, n2: the one there does not know this level";
-        assert_eq!(held_back(&["n1", "n2"], &[]), nodes);
+        assert_eq!(rejection_text(&["n1", "n2"], &[]), nodes);
         let both = format!("{nodes}; and the present one is not in force yet in groups 3, 7");
-        assert_eq!(held_back(&["n1", "n2"], &[3, 7]), both);
+        assert_eq!(rejection_text(&["n1", "n2"], &[3, 7]), both);
         let groups = vec![GroupId(3)];
         assert_eq!(
             Rejection::GroupsBelowLevel { groups }.to_string(),

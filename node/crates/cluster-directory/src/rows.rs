@@ -54,7 +54,7 @@ pub(super) fn read<T: for<'b> Decode<'b, ()>>(rows: &dyn Rows, key: &[u8]) -> Re
 }
 
 pub(super) fn decode<T: for<'b> Decode<'b, ()>>(key: &[u8], row: &[u8]) -> Result<T, ShelfError> {
-    record::decode(row).map_err(|reason| record::damaged(key, reason))
+    record::decode(row).map_err(|reason| record::damaged_row_error(key, reason))
 }
 
 pub(super) fn write<T: Encode<()>>(txn: &mut StateTxn<'_>, key: Vec<u8>, value: &T) {
@@ -68,22 +68,26 @@ pub(super) fn list<T: for<'b> Decode<'b, ()>>(
     limit: usize,
 ) -> Result<Vec<(Vec<u8>, T)>, ShelfError> {
     use std::ops::ControlFlow::{Break, Continue};
-    let mut found = Vec::new();
-    let mut damage = None;
+    let mut decoded_rows = Vec::new();
+    let mut decode_error = None;
     if limit == 0 {
-        return Ok(found);
+        return Ok(decoded_rows);
     }
     rows.scan_rows(range, &mut |key, row| match decode(key, row) {
         Ok(value) => {
-            found.push((key.to_vec(), value));
-            if found.len() < limit { Continue(()) } else { Break(()) }
+            decoded_rows.push((key.to_vec(), value));
+            if decoded_rows.len() < limit {
+                Continue(())
+            } else {
+                Break(())
+            }
         }
         Err(error) => {
-            damage = Some(error);
+            decode_error = Some(error);
             Break(())
         }
     })?;
-    damage.map_or(Ok(found), Err)
+    decode_error.map_or(Ok(decoded_rows), Err)
 }
 
 /// The first key that starts with `prefix`.
@@ -110,8 +114,8 @@ pub(super) fn last_event(rows: &dyn Rows) -> Result<u64, ShelfError> {
 pub(super) fn events_after(rows: &dyn Rows, after: u64) -> Result<Vec<Event>, ShelfError> {
     let mut range = KeyRange::prefix(key::EVENTS);
     range.from = key::event(after + 1);
-    let found = list(rows, &range, usize::MAX)?;
-    Ok(found.into_iter().map(|(_, event)| event).collect())
+    let events = list(rows, &range, usize::MAX)?;
+    Ok(events.into_iter().map(|(_, event)| event).collect())
 }
 
 pub(super) fn cluster(rows: &dyn Rows) -> Result<Option<Cluster>, ShelfError> {
@@ -167,7 +171,7 @@ pub(super) fn account(rows: &dyn Rows, id: AccountId) -> Result<Option<Account>,
 }
 
 pub(super) fn send_as_state(rows: &dyn Rows, id: AccountId) -> Result<SendAsState, ShelfError> {
-    Ok(read(rows, &key::sending(id))?.unwrap_or_default())
+    Ok(read(rows, &key::send_as_state(id))?.unwrap_or_default())
 }
 
 pub(super) fn outbound_settings(rows: &dyn Rows, id: AccountId) -> Result<OutboundSettings, ShelfError> {
@@ -204,20 +208,20 @@ pub(super) struct OwnDomain {
 
 /// Looks up a domain, following at most one domain alias. An alias of an alias cannot exist.
 pub(super) fn own_domain(rows: &dyn Rows, name: &Domain) -> Result<Option<OwnDomain>, ShelfError> {
-    let own = |name: &Domain, kind| match kind {
+    let as_real_domain = |name: &Domain, kind| match kind {
         DomainKind::Own { detail, catch_all } => Ok(OwnDomain {
             name: name.clone(),
             detail,
             catch_all,
         }),
-        DomainKind::AliasOf(of) => Err(of),
+        DomainKind::AliasOf(target) => Err(target),
     };
     let Some(record) = domain(rows, name)? else {
         return Ok(None);
     };
-    match own(name, record.kind) {
-        Ok(own) => Ok(Some(own)),
-        Err(of) => Ok(domain(rows, &of)?.and_then(|record| own(&of, record.kind).ok())),
+    match as_real_domain(name, record.kind) {
+        Ok(as_real_domain) => Ok(Some(as_real_domain)),
+        Err(target) => Ok(domain(rows, &target)?.and_then(|record| as_real_domain(&target, record.kind).ok())),
     }
 }
 

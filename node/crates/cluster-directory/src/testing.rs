@@ -98,7 +98,7 @@ pub fn rebootstrap_command() -> crate::RebootstrapCluster {
         shelf,
         learner: false,
     };
-    let found = BootstrapCluster {
+    let command = BootstrapCluster {
         cluster: ClusterId([8; 16]),
         nodes: vec![NewNode {
             id: node,
@@ -115,7 +115,7 @@ pub fn rebootstrap_command() -> crate::RebootstrapCluster {
     };
     let keeps_keys = true;
     crate::RebootstrapCluster {
-        bootstrap: found,
+        bootstrap: command,
         keeps_keys,
     }
 }
@@ -123,7 +123,7 @@ pub fn rebootstrap_command() -> crate::RebootstrapCluster {
 /// A command that adds a node with one shelf, numbered like those of [`bootstrap_command`].
 #[must_use]
 pub fn add_node_command(n: u8) -> crate::AddNode {
-    let traits = crate::ShelfAttributes {
+    let shelf_attributes = crate::ShelfAttributes {
         labels: placement::Labels {
             rack: Some(format!("r{n}")),
             ..Default::default()
@@ -141,7 +141,7 @@ pub fn add_node_command(n: u8) -> crate::AddNode {
         shelves: vec![crate::AddedShelf {
             id: ShelfId([0x10 + n; 16]),
             name: "shelf1".to_owned(),
-            attributes: traits,
+            attributes: shelf_attributes,
         }],
         replaces: None,
     }
@@ -153,18 +153,21 @@ pub fn mark(level: u32) -> LevelMark {
     let program = format!("0.{level}.0");
     match Level(level) {
         Level::FIRST => LevelMark::default(),
-        level => LevelMark { level, program },
+        level => LevelMark {
+            level,
+            release: program,
+        },
     }
 }
 
 /// The report of a node of [`bootstrap_command`] that starts on new shelves, with the release that introduces the level
 /// `supported`.
 #[must_use]
-pub fn version_report(node: u8, knows: u32) -> ReportVersion {
+pub fn version_report(node: u8, supported: u32) -> ReportVersion {
     ReportVersion {
         node: NodeId([node; 16]),
-        supported_level: Level(knows),
-        program: format!("0.{knows}.0"),
+        supported_level: Level(supported),
+        release: format!("0.{supported}.0"),
         shelf_level: LevelMark::default(),
     }
 }
@@ -192,9 +195,9 @@ impl Replica {
         let mut memory = MemoryReplica::new(GroupId::SYSTEM);
         (memory.now_ms, memory.tick_ms) = (0, 1_000);
         memory.invariant = |effects| {
-            let is_refused = matches!(record::decode(&effects.reply), Ok(ChangeReply::Rejected(_)));
+            let is_rejected = matches!(record::decode(&effects.reply), Ok(ChangeReply::Rejected(_)));
             assert!(
-                !(is_refused && effects.has_written),
+                !(is_rejected && effects.has_written),
                 "a refused command wrote something"
             );
         };
@@ -217,7 +220,7 @@ impl Replica {
     #[must_use]
     pub fn with_domain(name: &str) -> Self {
         let mut replica = Self::bootstrapped();
-        replica.domain(name);
+        replica.add_domain(name);
         replica
     }
 
@@ -257,33 +260,33 @@ impl Replica {
         }
     }
 
-    pub(crate) fn added(&mut self, command: AddAccount) -> (AccountId, GroupId) {
+    pub(crate) fn apply_add_account(&mut self, command: AddAccount) -> (AccountId, GroupId) {
         match self.apply(command) {
             ChangeReply::AccountAdded { account, group, .. } => (account, group),
             other => panic!("no account: {other:?}"),
         }
     }
 
-    pub(crate) fn domain(&mut self, name: &str) {
+    pub(crate) fn add_domain(&mut self, name: &str) {
         self.apply_ok(AddDomain { domain: domain(name) });
     }
 
     /// Adds an account in state `Creating`.
-    pub(crate) fn add(&mut self, name: &str) -> AccountId {
+    pub(crate) fn add_account(&mut self, name: &str) -> AccountId {
         let command = AddAccount {
             address: address(name),
             credentials: vec![credential("secret")],
             quota_bytes: None,
         };
-        self.added(command).0
+        self.apply_add_account(command).0
     }
 
     /// Adds and activates an account.
     ///
     /// # Panics
     /// When the command is rejected.
-    pub fn active(&mut self, name: &str) -> AccountId {
-        let account = self.add(name);
+    pub fn add_active_account(&mut self, name: &str) -> AccountId {
+        let account = self.add_account(name);
         self.apply_ok(ActivateAccount { account });
         account
     }
@@ -293,7 +296,7 @@ impl Replica {
         self.apply_ok(AddAddress { account, address });
     }
 
-    pub(crate) fn alias(&mut self, name: &str, targets: &[&str]) {
+    pub(crate) fn add_alias(&mut self, name: &str, targets: &[&str]) {
         let (address, targets) = (address(name), address_targets(targets));
         self.apply_ok(AddAlias { address, targets });
     }
@@ -313,8 +316,8 @@ impl Replica {
         rows
     }
 
-    pub(super) fn ask(&self, request: &Request) -> Reply {
-        ask(&self.view(), request)
+    pub(super) fn query(&self, request: &Request) -> Reply {
+        query_view(&self.view(), request)
     }
 
     pub(super) fn resolve(&self, name: &str) -> Resolution {
@@ -322,7 +325,7 @@ impl Replica {
     }
 
     pub(super) fn resolve_postmaster(&self) -> Resolution {
-        match self.ask(&Request::ResolvePostmaster) {
+        match self.query(&Request::ResolvePostmaster) {
             Reply::Resolution(resolution) => resolution,
             other => panic!("another answer: {other:?}"),
         }
@@ -343,7 +346,7 @@ impl Replica {
     }
 
     pub(crate) fn login(&self, name: &str) -> Option<LoginRecord> {
-        match self.ask(&Request::Login(name.to_owned())) {
+        match self.query(&Request::Login(name.to_owned())) {
             Reply::Login(LoginReply::Known(record)) => Some(record),
             Reply::Login(LoginReply::Unknown) => None,
             other => panic!("another answer: {other:?}"),
@@ -356,14 +359,14 @@ impl Replica {
     /// When the account does not exist.
     #[must_use]
     pub fn account(&self, id: AccountId) -> Account {
-        match self.ask(&Request::Account(id)) {
+        match self.query(&Request::Account(id)) {
             Reply::Account(Some(account)) => account,
             other => panic!("no account: {other:?}"),
         }
     }
 
     pub(crate) fn identities(&self, id: AccountId) -> Vec<Address> {
-        match self.ask(&Request::Identities(id)) {
+        match self.query(&Request::Identities(id)) {
             Reply::Identities(addresses) => addresses,
             other => panic!("another answer: {other:?}"),
         }
@@ -371,12 +374,12 @@ impl Replica {
 
     pub(crate) fn may_send_as(&self, account: AccountId, name: &str) -> bool {
         let address = address(name);
-        self.ask(&Request::MaySendAs { account, address }) == Reply::MaySendAs(true)
+        self.query(&Request::MaySendAs { account, address }) == Reply::MaySendAs(true)
     }
 
     pub(crate) fn domains(&self) -> Vec<String> {
         let (after, limit) = (None, 500);
-        match self.ask(&Request::Domains { after, limit }) {
+        match self.query(&Request::Domains { after, limit }) {
             Reply::Domains(page) => page.rows.iter().map(|row| row.domain.to_string()).collect(),
             other => panic!("another answer: {other:?}"),
         }
@@ -384,28 +387,28 @@ impl Replica {
 
     pub(crate) fn aliases(&self) -> Vec<(Address, Vec<Target>)> {
         let (after, limit) = (None, 500);
-        match self.ask(&Request::Aliases { after, limit }) {
+        match self.query(&Request::Aliases { after, limit }) {
             Reply::Aliases(page) => page.rows.into_iter().map(|row| (row.address, row.targets)).collect(),
             other => panic!("another answer: {other:?}"),
         }
     }
 
     pub(crate) fn policy(&self) -> Policy {
-        match self.ask(&Request::Policy) {
+        match self.query(&Request::Policy) {
             Reply::Policy(policy) => policy,
             other => panic!("another answer: {other:?}"),
         }
     }
 
     pub(crate) fn topology(&self) -> Topology {
-        match self.ask(&Request::Topology) {
+        match self.query(&Request::Topology) {
             Reply::Topology(Some(topology)) => topology,
             other => panic!("another answer: {other:?}"),
         }
     }
 }
 
-pub(super) fn ask(view: &StateView, request: &Request) -> Reply {
+pub(super) fn query_view(view: &StateView, request: &Request) -> Reply {
     let reply = DirectoryMachine
         .query(view, Level::FIRST, &record::encode(request))
         .expect("answers");
@@ -413,7 +416,7 @@ pub(super) fn ask(view: &StateView, request: &Request) -> Reply {
 }
 
 pub(super) fn resolve(view: &StateView, name: &str) -> Resolution {
-    match ask(view, &Request::Resolve(address(name))) {
+    match query_view(view, &Request::Resolve(address(name))) {
         Reply::Resolution(resolution) => resolution,
         other => panic!("another answer: {other:?}"),
     }

@@ -12,13 +12,13 @@ use hickory_resolver::net::{DnsHandle, NetError};
 use hickory_resolver::proto::op::{DnsRequest, DnsResponse};
 use tokio::time::sleep;
 
-use crate::limits::{DNS_FIRST_SENDS, DNS_RESEND_INTERVAL};
+use crate::limits::{DNS_INITIAL_DATAGRAMS, DNS_RESEND_INTERVAL};
 use crate::{Config, Failure, Transport};
 
 pub(crate) async fn exchange(server: SocketAddr, request: DnsRequest, config: &Config) -> Result<DnsResponse, Failure> {
     if config.transport != Transport::Tcp {
         let response = tokio::select! {
-            response = over_udp(server, &request, config.timeout, DNS_FIRST_SENDS) => response?,
+            response = exchange_udp(server, &request, config.timeout, DNS_INITIAL_DATAGRAMS) => response?,
             response = resend(server, &request) => response?,
         };
         if !response.truncation || config.transport == Transport::Udp {
@@ -38,7 +38,7 @@ pub(crate) async fn exchange(server: SocketAddr, request: DnsRequest, config: &C
 
 /// Sends up to `sends` datagrams, a third of a second apart and each from its own socket, and waits for a response to any of
 /// them.
-async fn over_udp(
+async fn exchange_udp(
     server: SocketAddr,
     request: &DnsRequest,
     timeout: Duration,
@@ -56,7 +56,7 @@ async fn over_udp(
 async fn resend(server: SocketAddr, request: &DnsRequest) -> Result<DnsResponse, Failure> {
     sleep(DNS_RESEND_INTERVAL).await;
     loop {
-        match over_udp(server, request, DNS_RESEND_INTERVAL, 1).await {
+        match exchange_udp(server, request, DNS_RESEND_INTERVAL, 1).await {
             Err(Failure::Timeout) => {}
             other => return other,
         }

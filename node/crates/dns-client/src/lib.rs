@@ -24,7 +24,7 @@ use futures::{FutureExt, StreamExt};
 use hickory_resolver::proto::op::{DnsRequest, DnsRequestOptions, DnsResponse, Query, ResponseCode};
 use tokio::time::{Instant, timeout_at};
 
-use self::limits::{DNS_NEXT_SERVER_DELAY, DNS_SERVERS_AT_ONCE};
+use self::limits::{DNS_NEXT_SERVER_DELAY, DNS_SERVER_CONCURRENCY};
 
 /// The transport used to reach a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -104,10 +104,10 @@ impl Client {
         let question = (query.clone(), is_checking_disabled);
         let shared = {
             let mut in_flight = self.0.in_flight();
-            let running = in_flight.get(&question).and_then(WeakShared::upgrade);
-            running.unwrap_or_else(|| {
-                let flight = InFlightQuery(self.0.clone(), question.clone());
-                let shared = async move { flight.run().await }.boxed().shared();
+            let existing = in_flight.get(&question).and_then(WeakShared::upgrade);
+            existing.unwrap_or_else(|| {
+                let in_flight_query = InFlightQuery(self.0.clone(), question.clone());
+                let shared = async move { in_flight_query.run().await }.boxed().shared();
                 in_flight.extend(shared.downgrade().map(|weak| (question, weak)));
                 shared
             })
@@ -131,7 +131,7 @@ impl InFlightQuery {
         let config = &self.0.config;
         let deadline = Instant::now() + config.timeout;
         let (mut remaining_servers, mut exchanges) = (config.servers.iter().copied(), FuturesUnordered::new());
-        for server in remaining_servers.by_ref().take(DNS_SERVERS_AT_ONCE) {
+        for server in remaining_servers.by_ref().take(DNS_SERVER_CONCURRENCY) {
             exchanges.push(self.query_server(server));
         }
         let mut failure = Failure::Timeout;

@@ -16,10 +16,10 @@ fn name() -> Name {
 }
 
 /// A response to `request` with the flags, the code and the records that `spec` lists.
-fn response(request: &[u8], words: &str) -> Vec<u8> {
+fn response(request: &[u8], spec: &str) -> Vec<u8> {
     let mut message = Message::from_vec(request).unwrap().into_response();
     let record = |data| Record::from_rdata(name(), 60, data);
-    for word in words.split_whitespace() {
+    for word in spec.split_whitespace() {
         match word {
             "RA" => message.metadata.recursion_available = true,
             "AA" => message.metadata.authoritative = true,
@@ -42,7 +42,7 @@ fn response(request: &[u8], words: &str) -> Vec<u8> {
 }
 
 /// A server that answers according to `spec` over UDP, and with an address over TCP. With `None` the server never responds.
-async fn server(words: Option<&'static str>) -> SocketAddr {
+async fn server(spec: Option<&'static str>) -> SocketAddr {
     let (socket, listener) = loop {
         let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
         if let Ok(listener) = TcpListener::bind(socket.local_addr().unwrap()).await {
@@ -52,11 +52,8 @@ async fn server(words: Option<&'static str>) -> SocketAddr {
     let address = socket.local_addr().unwrap();
     tokio::spawn(async move {
         let mut packet = vec![0; 512];
-        while let (Ok((bytes, client)), Some(words)) = (socket.recv_from(&mut packet).await, words) {
-            socket
-                .send_to(&response(&packet[..bytes], words), client)
-                .await
-                .unwrap();
+        while let (Ok((bytes, client)), Some(spec)) = (socket.recv_from(&mut packet).await, spec) {
+            socket.send_to(&response(&packet[..bytes], spec), client).await.unwrap();
         }
         std::future::pending::<()>().await;
     });
@@ -83,14 +80,14 @@ fn client(servers: &[SocketAddr]) -> Client {
 }
 
 /// Queries the client, and returns the number of records in the answer.
-async fn ask(client: &Client) -> Result<usize, Failure> {
+async fn answer_count(client: &Client) -> Result<usize, Failure> {
     let response = client.query(&Query::query(name(), RecordType::A), false).await?;
     Ok(response.answers.len())
 }
 
 #[tokio::test]
 async fn empty_response_needs_a_recursive_or_authoritative_server() {
-    for (words, expected) in [
+    for (spec, expected) in [
         ("RA", Ok(0)),
         ("RA SOA NS", Ok(0)),
         ("AA", Ok(0)),
@@ -104,13 +101,20 @@ async fn empty_response_needs_a_recursive_or_authoritative_server() {
         ("RA NS", Err(Failure::Referral)),
         ("RA REFUSED", Err(Failure::Code(ResponseCode::Refused))),
     ] {
-        assert_eq!(ask(&client(&[server(Some(words)).await])).await, expected, "{words:?}");
+        assert_eq!(
+            answer_count(&client(&[server(Some(spec)).await])).await,
+            expected,
+            "{spec:?}"
+        );
     }
 }
 
 #[tokio::test]
 async fn nxdomain_with_ns_records_and_no_soa_is_an_answer() {
-    assert_eq!(ask(&client(&[server(Some("RA NXDOMAIN NS")).await])).await, Ok(0));
+    assert_eq!(
+        answer_count(&client(&[server(Some("RA NXDOMAIN NS")).await])).await,
+        Ok(0)
+    );
 }
 
 /// The good server needs a second exchange over TCP, so the bad server's response arrives first. When the good server is third in
@@ -119,10 +123,10 @@ async fn nxdomain_with_ns_records_and_no_soa_is_an_answer() {
 async fn bad_servers_are_ignored_if_one_server_answers() {
     let good = server(Some("RA TC")).await;
     let failures = ["REFUSED", "SERVFAIL", "NOTIMP", "", "NXDOMAIN", "NS"].map(Some);
-    for words in failures.into_iter().chain([None]) {
-        let bad = server(words).await;
+    for spec in failures.into_iter().chain([None]) {
+        let bad = server(spec).await;
         for servers in [&[good, bad][..], &[bad, good], &[bad, bad, good]] {
-            assert_eq!(ask(&client(servers)).await, Ok(1), "{words:?}");
+            assert_eq!(answer_count(&client(servers)).await, Ok(1), "{spec:?}");
         }
     }
 }
@@ -131,7 +135,10 @@ async fn bad_servers_are_ignored_if_one_server_answers() {
 async fn servfail_is_reported_before_other_failures() {
     let (failing, refusing) = (server(Some("SERVFAIL")).await, server(Some("REFUSED")).await);
     for servers in [[failing, refusing, refusing], [refusing, refusing, failing]] {
-        assert_eq!(ask(&client(&servers)).await, Err(Failure::Code(ResponseCode::ServFail)));
+        assert_eq!(
+            answer_count(&client(&servers)).await,
+            Err(Failure::Code(ResponseCode::ServFail))
+        );
     }
 }
 
@@ -141,7 +148,7 @@ async fn a_silent_server_ends_in_a_timeout() {
         timeout: Duration::from_millis(10),
         ..client(&[server(None).await]).0.config.clone()
     });
-    assert_eq!(ask(&client).await, Err(Failure::Timeout));
+    assert_eq!(answer_count(&client).await, Err(Failure::Timeout));
 }
 
 #[tokio::test]
@@ -150,7 +157,7 @@ async fn a_server_that_misses_the_first_datagrams_is_asked_again() {
     let client = client(&[socket.local_addr().unwrap()]);
     tokio::spawn(async move {
         let mut packet = vec![0; 512];
-        for _ in 0..limits::DNS_FIRST_SENDS {
+        for _ in 0..limits::DNS_INITIAL_DATAGRAMS {
             socket.recv_from(&mut packet).await.unwrap();
         }
         while let Ok((bytes, client)) = socket.recv_from(&mut packet).await {
@@ -158,13 +165,13 @@ async fn a_server_that_misses_the_first_datagrams_is_asked_again() {
             socket.send_to(&response, client).await.unwrap();
         }
     });
-    assert_eq!(ask(&client).await, Ok(1));
+    assert_eq!(answer_count(&client).await, Ok(1));
 }
 
 #[tokio::test]
 async fn concurrent_queries_share_an_exchange_and_are_not_cached() {
     let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
-    let (client, (ids, mut heard)) = (client(&[socket.local_addr().unwrap()]), mpsc::unbounded_channel());
+    let (client, (ids, mut received_ids)) = (client(&[socket.local_addr().unwrap()]), mpsc::unbounded_channel());
     tokio::spawn(async move {
         let mut packet = vec![0; 512];
         while let Ok((bytes, client)) = socket.recv_from(&mut packet).await {
@@ -175,12 +182,15 @@ async fn concurrent_queries_share_an_exchange_and_are_not_cached() {
                 .unwrap();
         }
     });
-    assert_eq!(tokio::join!(ask(&client), ask(&client)), (Ok(1), Ok(1)));
+    assert_eq!(
+        tokio::join!(answer_count(&client), answer_count(&client)),
+        (Ok(1), Ok(1))
+    );
     // A retransmission has the same id.
-    let first = heard.recv().await.unwrap();
-    assert!(std::iter::from_fn(|| heard.try_recv().ok()).all(|id| id == first));
+    let first = received_ids.recv().await.unwrap();
+    assert!(std::iter::from_fn(|| received_ids.try_recv().ok()).all(|id| id == first));
     assert!(client.0.in_flight().is_empty());
     // A caller that cancels its query.
-    ask(&client).now_or_never();
+    answer_count(&client).now_or_never();
     assert!(client.0.in_flight().is_empty());
 }

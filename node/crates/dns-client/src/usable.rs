@@ -14,14 +14,14 @@ pub(crate) fn check(response: &DnsResponse, query: &Query, is_recursive: bool) -
     if response.truncation {
         return Err(Failure::Transport("the response is truncated".to_owned()));
     }
-    let has = |records: &[Record], kind| records.iter().any(|record| record.record_type() == kind);
+    let has_type = |records: &[Record], kind| records.iter().any(|record| record.record_type() == kind);
     // A caller that queries an authoritative server directly also wants that server's aliases, and the NS records of a
     // delegation.
-    if has(&response.answers, query.query_type()) || !is_recursive && response.contains_answer() {
+    if has_type(&response.answers, query.query_type()) || !is_recursive && response.contains_answer() {
         return Ok(());
     }
-    let is_denial = code == ResponseCode::NXDomain || has(&response.authorities, RecordType::SOA);
-    if !is_denial && response.answers.is_empty() && has(&response.authorities, RecordType::NS) {
+    let is_denial = code == ResponseCode::NXDomain || has_type(&response.authorities, RecordType::SOA);
+    if !is_denial && response.answers.is_empty() && has_type(&response.authorities, RecordType::NS) {
         return Err(Failure::Referral);
     }
     // A non-recursive server stops at an alias that points outside its zones.

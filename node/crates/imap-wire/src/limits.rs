@@ -28,7 +28,7 @@ pub const SETMETADATA_BYTES_MAX: usize = 512 << 10;
 pub const INPUT_BYTES_MAX: usize = LINE_BYTES_MAX + (4 << 10);
 
 /// An empty input buffer larger than this is freed, so that idle sessions stay small.
-pub const INPUT_KEEP_BYTES: usize = 4 << 10;
+pub const INPUT_IDLE_CAPACITY_BYTES_MAX: usize = 4 << 10;
 
 /// Longest tag; clients use about five octets.
 pub const TAG_BYTES_MAX: usize = 128;
@@ -77,11 +77,11 @@ pub const PATTERN_BYTES_MAX: usize = 2 * NAME_BYTES_MAX;
 pub const PATTERNS_MAX: usize = 32;
 
 /// Inactivity timeout of an authenticated session (RFC 3501 5.4 asks for at least 30 minutes).
-pub const AUTOLOGOUT: Duration = Duration::from_secs(30 * 60);
+pub const AUTOLOGOUT_TIMEOUT: Duration = Duration::from_secs(30 * 60);
 /// Inactivity timeout before login. Some clients connect first and then prompt the user for the password.
-pub const AUTOLOGOUT_BEFORE_LOGIN: Duration = Duration::from_secs(3 * 60);
+pub const AUTOLOGOUT_TIMEOUT_BEFORE_LOGIN: Duration = Duration::from_secs(3 * 60);
 /// Keepalive interval during IDLE, so that NAT devices do not drop the connection.
-pub const IDLE_KEEPALIVE: Duration = Duration::from_secs(2 * 60);
+pub const IDLE_KEEPALIVE_INTERVAL: Duration = Duration::from_secs(2 * 60);
 
 /// Longest string that is sent quoted; RFC 2683 3.4.2 advises against long quoted strings.
 pub const QUOTED_BYTES_MAX: usize = 1_000;
@@ -115,8 +115,8 @@ const _: () = assert!(
     LINE_BYTES_MAX >= KEYWORDS_MAX * (KEYWORD_BYTES_MAX + 1),
     "all keywords fit into one STORE"
 );
-const _: () = assert!(AUTOLOGOUT.as_secs() >= 30 * 60);
-const _: () = assert!(IDLE_KEEPALIVE.as_secs() < AUTOLOGOUT.as_secs());
+const _: () = assert!(AUTOLOGOUT_TIMEOUT.as_secs() >= 30 * 60);
+const _: () = assert!(IDLE_KEEPALIVE_INTERVAL.as_secs() < AUTOLOGOUT_TIMEOUT.as_secs());
 
 /// Largest message that APPEND accepts, in octets. Comes from the cluster configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -124,9 +124,10 @@ pub struct AppendLimit(pub u64);
 
 mail_model::limits_table!("imap-wire":
     LINE_BYTES_MAX, LINE_BYTES_MAX_BEFORE_LOGIN, LITERAL_BYTES_MAX, LITERAL_BYTES_MAX_BEFORE_LOGIN, COMMAND_BYTES_MAX,
-    INPUT_BYTES_MAX, INPUT_KEEP_BYTES, TAG_BYTES_MAX, MECHANISM_BYTES_MAX, ERRORS_MAX, ERRORS_MAX_BEFORE_LOGIN,
-    SEQUENCE_MEMBERS_MAX, SEARCH_DEPTH_MAX, SEARCH_KEYS_MAX, FETCH_ITEMS_MAX, SECTION_DEPTH_MAX, FIELD_NAMES_MAX,
-    KEYWORDS_MAX, APPEND_MESSAGES_MAX, ID_PAIRS_MAX, ID_FIELD_BYTES_MAX, ID_VALUE_BYTES_MAX, PATTERN_BYTES_MAX,
-    AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN, IDLE_KEEPALIVE, QUOTED_BYTES_MAX, PATTERNS_MAX, VANISHED_RANGES_MAX,
-    SETMETADATA_BYTES_MAX,
+    INPUT_BYTES_MAX, INPUT_IDLE_CAPACITY_BYTES_MAX as "INPUT_KEEP_BYTES", TAG_BYTES_MAX, MECHANISM_BYTES_MAX,
+    ERRORS_MAX, ERRORS_MAX_BEFORE_LOGIN, SEQUENCE_MEMBERS_MAX, SEARCH_DEPTH_MAX, SEARCH_KEYS_MAX, FETCH_ITEMS_MAX,
+    SECTION_DEPTH_MAX, FIELD_NAMES_MAX, KEYWORDS_MAX, APPEND_MESSAGES_MAX, ID_PAIRS_MAX, ID_FIELD_BYTES_MAX,
+    ID_VALUE_BYTES_MAX, PATTERN_BYTES_MAX, AUTOLOGOUT_TIMEOUT as "AUTOLOGOUT",
+    AUTOLOGOUT_TIMEOUT_BEFORE_LOGIN as "AUTOLOGOUT_BEFORE_LOGIN", IDLE_KEEPALIVE_INTERVAL as "IDLE_KEEPALIVE",
+    QUOTED_BYTES_MAX, PATTERNS_MAX, VANISHED_RANGES_MAX, SETMETADATA_BYTES_MAX,
 );

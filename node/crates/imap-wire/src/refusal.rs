@@ -27,7 +27,7 @@ pub struct Refusal {
     /// The human-readable text.
     pub text: Cow<'static, str>,
     /// The failed command had the SAVE option, so the saved search result must be cleared (RFC 5182 2.1).
-    pub empties_saved: bool,
+    pub clears_saved_result: bool,
     /// The command was a SELECT or EXAMINE that failed, so no mailbox is selected now (RFC 3501 6.3.1).
     pub closes_mailbox: bool,
 }
@@ -38,7 +38,7 @@ impl Refusal {
         Self {
             kind: RefusalKind::Bad,
             code: None,
-            empties_saved: false,
+            clears_saved_result: false,
             closes_mailbox: false,
             text: text.into(),
         }
@@ -49,14 +49,14 @@ impl Refusal {
         Self {
             kind: RefusalKind::No,
             code: Some(code),
-            empties_saved: false,
+            clears_saved_result: false,
             closes_mailbox: false,
             text: text.into(),
         }
     }
 
     /// Attaches the tag of the rejected command.
-    pub(crate) fn of(self, tag: Option<Tag>) -> Rejected {
+    pub(crate) fn with_tag(self, tag: Option<Tag>) -> Rejected {
         Rejected { tag, refusal: self }
     }
 }

@@ -46,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_tag_is_of_astring_characters_without_plus() {
+    fn tag_consists_of_astring_characters_except_plus() {
         for good in [&b"a1"[..], b"A0001", b"x]y", b"."] {
             assert!(Tag::new(good).is_some(), "{good:?}");
         }

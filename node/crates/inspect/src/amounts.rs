@@ -5,16 +5,16 @@
 pub fn bytes(bytes: u64) -> String {
     const UNITS: [&str; 5] = ["B", "KiB", "MiB", "GiB", "TiB"];
     let mut scaled = bytes;
-    let mut rest = 0;
+    let mut remainder = 0;
     let mut unit = 0;
     while scaled >= 1_024 && unit + 1 < UNITS.len() {
-        rest = scaled % 1_024;
+        remainder = scaled % 1_024;
         scaled /= 1_024;
         unit += 1;
     }
     match unit {
         0 => format!("{scaled} B"),
-        _ => format!("{scaled}.{} {}", rest * 10 / 1_024, UNITS[unit]),
+        _ => format!("{scaled}.{} {}", remainder * 10 / 1_024, UNITS[unit]),
     }
 }
 

@@ -6,9 +6,9 @@ use cluster_config::limits::MTA_STS_MX_MAX;
 use mail_model::DOMAIN_BYTES_MAX;
 
 /// A port that accepts no connection within this time counts as closed. It allows for one lost packet.
-pub const PROBE_ACCEPTED_WITHIN: Duration = Duration::from_millis(2_500);
+pub const PROBE_CONNECT_TIMEOUT: Duration = Duration::from_millis(2_500);
 /// Timeout for the greeting, TLS and a few commands on an open port.
-pub const PROBE_TALK_WITHIN: Duration = Duration::from_secs(4);
+pub const PROBE_SESSION_TIMEOUT: Duration = Duration::from_secs(4);
 /// Largest answer that the self-test reads.
 pub const PROBE_ANSWER_BYTES_MAX: u64 = 8 << 10;
 /// Domains whose MTA-STS policy the self-test fetches from each node: the first ones of the cluster file.
@@ -17,4 +17,7 @@ pub const PROBE_POLICIES_MAX: usize = 8;
 // A whole policy fits, with the response header.
 const _: () = assert!(MTA_STS_MX_MAX * (DOMAIN_BYTES_MAX + 8) + 1_024 < PROBE_ANSWER_BYTES_MAX as usize);
 
-mail_model::limits_table!("inspect": PROBE_ACCEPTED_WITHIN, PROBE_TALK_WITHIN, PROBE_ANSWER_BYTES_MAX, PROBE_POLICIES_MAX);
+mail_model::limits_table!("inspect":
+    PROBE_CONNECT_TIMEOUT as "PROBE_ACCEPTED_WITHIN", PROBE_SESSION_TIMEOUT as "PROBE_TALK_WITHIN",
+    PROBE_ANSWER_BYTES_MAX, PROBE_POLICIES_MAX,
+);

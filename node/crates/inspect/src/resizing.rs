@@ -19,23 +19,29 @@ impl Resizing {
     pub(crate) fn of(goal: SeatGoalRow, groups: &[GroupStatus]) -> Option<Self> {
         let (system, mail): (Vec<_>, Vec<_>) = groups.iter().partition(|group| group.group == 0);
         // A group that no node reports is down, which the status shows elsewhere.
-        let has = |group: &GroupStatus, wanted| group.replicas.is_empty() || group.voter_counts() == [wanted; 2];
-        let (mut pending, all) = (Vec::new(), mail.len());
+        let has_voter_count =
+            |group: &GroupStatus, wanted| group.replicas.is_empty() || group.voter_counts() == [wanted; 2];
+        let (mut pending, mail_group_count) = (Vec::new(), mail.len());
         if let Some(wanted) = goal.replicas {
             // One extra replica is a replacement that is still being built.
-            let is_done = |group: &GroupStatus| has(group, wanted) && group.replicas.len() <= wanted + 1;
+            let is_done = |group: &GroupStatus| has_voter_count(group, wanted) && group.replicas.len() <= wanted + 1;
             let done = mail.iter().filter(|group| is_done(group)).count();
             let noun = if wanted == 1 { "replica" } else { "replicas" };
-            pending.extend((done < all).then(|| format!("{done} of {all} mail groups have {wanted} {noun}")));
+            pending.extend(
+                (done < mail_group_count)
+                    .then(|| format!("{done} of {mail_group_count} mail groups have {wanted} {noun}")),
+            );
         }
         if let Some((wanted, system)) = goal.directory.zip(system.first())
-            && !has(system, wanted)
+            && !has_voter_count(system, wanted)
         {
-            let [now, _] = system.voter_counts();
-            pending.push(format!("the voters of the directory go from {now} to {wanted}"));
+            let [current_voters, _] = system.voter_counts();
+            pending.push(format!(
+                "the voters of the directory go from {current_voters} to {wanted}"
+            ));
         }
-        if let Some(wanted) = goal.groups.filter(|wanted| all < *wanted) {
-            pending.push(format!("{all} of {wanted} mail groups take accounts"));
+        if let Some(wanted) = goal.groups.filter(|wanted| mail_group_count < *wanted) {
+            pending.push(format!("{mail_group_count} of {wanted} mail groups take accounts"));
         }
         (!pending.is_empty()).then_some(Self { goal, pending })
     }

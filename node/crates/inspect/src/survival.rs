@@ -23,7 +23,7 @@ pub struct Voter {
     /// Whether it runs.
     pub is_live: bool,
     /// Whether the cluster has abandoned the voter, for example because its node was removed.
-    pub is_given_up: bool,
+    pub is_abandoned: bool,
 }
 
 /// A shelf, as node name and shelf name.
@@ -64,7 +64,7 @@ impl Survival {
     pub fn of(groups: &[(u32, Vec<Voter>)]) -> Self {
         let mut after_recovery = groups.to_vec();
         let voters = after_recovery.iter_mut().flat_map(|(_, voters)| voters);
-        voters.for_each(|voter| voter.is_live |= !voter.is_given_up);
+        voters.for_each(|voter| voter.is_live |= !voter.is_abandoned);
         Self {
             service: SurvivableFailures::of(groups),
             mail: SurvivableFailures::of(&after_recovery),
@@ -95,17 +95,19 @@ impl SurvivableFailures {
             nodes.iter().partition(|lost| survives(&|(node, _)| node == **lost));
         let (good_shelves, bad_shelves): (Vec<ShelfName>, Vec<ShelfName>) =
             shelves.iter().partition(|lost| survives(&|shelf| shelf == **lost));
-        let named = |places: Vec<ShelfName>| places.iter().map(|(node, shelf)| format!("{node}/{shelf}")).collect();
+        let shelf_labels =
+            |places: Vec<ShelfName>| places.iter().map(|(node, shelf)| format!("{node}/{shelf}")).collect();
         let owned = |names: Vec<&str>| names.into_iter().map(str::to_owned).collect();
-        let any = |part_of: fn(&Voter) -> ShelfName| voters().map(|voters| max_tolerated_losses(voters, part_of)).min();
+        let tolerated_losses =
+            |part_of: fn(&Voter) -> ShelfName| voters().map(|voters| max_tolerated_losses(voters, part_of)).min();
         Self {
             without_majority,
-            nodes_any: any(|voter| (&voter.node, "")).unwrap_or(0),
+            nodes_any: tolerated_losses(|voter| (&voter.node, "")).unwrap_or(0),
             nodes: owned(good_nodes),
             nodes_not: owned(bad_nodes),
-            shelves_any: any(|voter| (&voter.node, &voter.shelf)).unwrap_or(0),
-            shelves: named(good_shelves),
-            shelves_not: named(bad_shelves),
+            shelves_any: tolerated_losses(|voter| (&voter.node, &voter.shelf)).unwrap_or(0),
+            shelves: shelf_labels(good_shelves),
+            shelves_not: shelf_labels(bad_shelves),
         }
     }
 }
@@ -161,17 +163,17 @@ fn spell_number(number: usize) -> String {
 /// How many arbitrary nodes or shelves this group can lose and keep its majority. The worst case loses those with the most voters
 /// first.
 fn max_tolerated_losses(voters: &[Voter], place_of: fn(&Voter) -> ShelfName) -> usize {
-    let mut at: BTreeMap<ShelfName, usize> = BTreeMap::new();
+    let mut voters_per_location: BTreeMap<ShelfName, usize> = BTreeMap::new();
     for voter in voters.iter().filter(|voter| voter.is_live) {
-        *at.entry(place_of(voter)).or_default() += 1;
+        *voters_per_location.entry(place_of(voter)).or_default() += 1;
     }
-    let mut counts: Vec<usize> = at.into_values().collect();
+    let mut counts: Vec<usize> = voters_per_location.into_values().collect();
     counts.sort_unstable_by(|one, other| other.cmp(one));
-    let mut left: usize = counts.iter().sum();
+    let mut remaining_voters: usize = counts.iter().sum();
     let mut lost = 0;
     for count in counts {
-        left -= count;
-        if left * 2 <= voters.len() {
+        remaining_voters -= count;
+        if remaining_voters * 2 <= voters.len() {
             break;
         }
         lost += 1;
@@ -180,10 +182,10 @@ fn max_tolerated_losses(voters: &[Voter], place_of: fn(&Voter) -> ShelfName) -> 
 }
 
 fn keeps_majority(voters: &[Voter], is_lost: &dyn Fn(ShelfName) -> bool) -> bool {
-    let left = voters
+    let remaining_voters = voters
         .iter()
         .filter(|voter| voter.is_live && !is_lost((&voter.node, &voter.shelf)));
-    left.count() * 2 > voters.len()
+    remaining_voters.count() * 2 > voters.len()
 }
 
 #[cfg(test)]
@@ -202,7 +204,7 @@ mod tests {
                 node: node.to_owned(),
                 shelf: shelf.to_owned(),
                 is_live,
-                is_given_up: node == "removed",
+                is_abandoned: node == "removed",
             }
         };
         let voters = groups.iter().map(|group| group.split(' ').map(voter).collect());
@@ -230,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn given_up_voter_counts_as_destroyed() {
+    fn abandoned_voter_counts_as_destroyed() {
         let short = survival(&["n1/a n2/a !removed/a"]);
         assert_eq!(short.mail.to_string(), "no loss of a node or shelf");
     }
@@ -252,7 +254,7 @@ mod tests {
             &["n1/a n2/a n3/a !n4/a n5/a", "n1/b n2/b n3/b n4/b n5/b"],
             &["n1/a"],
         ] {
-            let said = survival(groups).service.nodes_any;
+            let computed_count = survival(groups).service.nodes_any;
             let harmless = |lost: u32| {
                 let is_lost = |node: &str| {
                     nodes
@@ -269,8 +271,11 @@ mod tests {
                 })
             };
             let of_size = |size: usize| (0..1_u32 << 5).filter(move |lost| lost.count_ones() as usize == size);
-            assert!(of_size(said).all(harmless), "{groups:?}: {said}");
-            assert!(!of_size(said + 1).all(harmless), "{groups:?}: more than {said}");
+            assert!(of_size(computed_count).all(harmless), "{groups:?}: {computed_count}");
+            assert!(
+                !of_size(computed_count + 1).all(harmless),
+                "{groups:?}: more than {computed_count}"
+            );
         }
     }
 

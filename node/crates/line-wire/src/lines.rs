@@ -67,7 +67,7 @@ pub struct Lines<E, Q, B> {
     /// The names of the SASL mechanisms that the session offers.
     pub mechanisms: &'static [&'static str],
     /// When the line or the body that is being read began.
-    begun: Instant,
+    read_started_at: Instant,
     /// When input was last received.
     last_input_at: Instant,
     errors: u32,
@@ -76,7 +76,7 @@ pub struct Lines<E, Q, B> {
     is_stopping: bool,
     is_locked_out: bool,
     /// An item that is processed before any further input.
-    urgent: Option<Read>,
+    priority_item: Option<Read>,
 }
 
 /// The input expected next.
@@ -161,20 +161,20 @@ impl<E, Q, B> Lines<E, Q, B> {
             input: BytesMut::new(),
             output: BytesMut::new(),
             mechanisms: &[],
-            begun: now,
+            read_started_at: now,
             last_input_at: now,
             errors: 0,
             unknown_commands: 0,
             auth_failures: 0,
             is_stopping: false,
             is_locked_out: false,
-            urgent: None,
+            priority_item: None,
         }
     }
 
     /// See [`Machine::input_capacity`](crate::Machine::input_capacity).
     #[must_use]
-    pub fn room(&self) -> usize {
+    pub fn input_capacity(&self) -> usize {
         match self.mode {
             Mode::Handshake => 0,
             _ => self.rules.input_bytes_max - self.input.len(),
@@ -186,15 +186,15 @@ impl<E, Q, B> Lines<E, Q, B> {
         if self.is_closed() {
             return bytes.len();
         }
-        let taken = bytes.len().min(self.room());
-        if taken > 0 {
+        let accepted_len = bytes.len().min(self.input_capacity());
+        if accepted_len > 0 {
             if self.input.is_empty() && !self.is_in_body() {
-                self.begun = now;
+                self.read_started_at = now;
             }
             self.last_input_at = now;
-            self.input.extend_from_slice(&bytes[..taken]);
+            self.input.extend_from_slice(&bytes[..accepted_len]);
         }
-        taken
+        accepted_len
     }
 
     /// See [`Machine::take_output`](crate::Machine::take_output).
@@ -208,22 +208,26 @@ impl<E, Q, B> Lines<E, Q, B> {
     /// See [`Machine::deadline`](crate::Machine::deadline). `command_timeout` is the timeout for the next command to start. It
     /// also bounds one line from its first byte to its last, so a client that trickles bytes cannot hold the connection forever.
     #[must_use]
-    pub fn deadline(&self, waiting_since: Instant, patience: Duration) -> Instant {
+    pub fn deadline(&self, waiting_since: Instant, command_timeout: Duration) -> Instant {
         let is_within_line = !self.input.is_empty() || matches!(self.mode, Mode::Skip { .. });
-        let since = if is_within_line { self.begun } else { waiting_since };
-        since + patience
+        let since = if is_within_line {
+            self.read_started_at
+        } else {
+            waiting_since
+        };
+        since + command_timeout
     }
 
     /// The deadline within a body. `idle_timeout` is the inactivity timeout, and `total_timeout` is the timeout for the entire
     /// body.
     #[must_use]
-    pub fn deadline_of_body(&self, waiting_since: Instant, pause: Duration, whole: Duration) -> Instant {
-        (waiting_since + pause).min(self.begun + whole)
+    pub fn deadline_of_body(&self, waiting_since: Instant, idle_timeout: Duration, total_timeout: Duration) -> Instant {
+        (waiting_since + idle_timeout).min(self.read_started_at + total_timeout)
     }
 
     /// See [`Machine::time_out`](crate::Machine::time_out).
     pub fn time_out(&mut self) {
-        self.end(Cause::TimedOut);
+        self.schedule_close(Cause::TimedOut);
     }
 
     /// See [`Machine::shut_down`](crate::Machine::shut_down).
@@ -241,8 +245,8 @@ impl<E, Q, B> Lines<E, Q, B> {
         if self.is_closed() {
             return None;
         }
-        if self.urgent.is_some() {
-            return self.urgent.take();
+        if self.priority_item.is_some() {
+            return self.priority_item.take();
         }
         if self.question.is_some() || self.output.len() >= self.rules.output_bytes_pause {
             return None;
@@ -281,7 +285,7 @@ impl<E, Q, B> Lines<E, Q, B> {
             return self.skip(fault);
         };
         let mut line = self.input.split_to(end + 1);
-        self.begun = self.last_input_at;
+        self.read_started_at = self.last_input_at;
         if self.is_locked_out {
             return Some(Read::Close(Cause::LockedOut));
         }
@@ -293,15 +297,15 @@ impl<E, Q, B> Lines<E, Q, B> {
         }
         line.truncate(end - 1);
         Some(match mode {
-            Mode::Response => Response::of_line(&line).map_or_else(Read::Fault, Read::Response),
+            Mode::Response => Response::from_line(&line).map_or_else(Read::Fault, Read::Response),
             _ => Read::Command(line),
         })
     }
 
     fn is_auth_line(&self) -> bool {
         let verb = self.rules.auth_verb.as_bytes();
-        let begins_so = |input: &[u8]| input.eq_ignore_ascii_case(verb);
-        matches!(self.mode, Mode::Response) || self.input.get(..verb.len()).is_some_and(begins_so)
+        let is_auth_verb = |input: &[u8]| input.eq_ignore_ascii_case(verb);
+        matches!(self.mode, Mode::Response) || self.input.get(..verb.len()).is_some_and(is_auth_verb)
     }
 
     fn skip(&mut self, fault: Option<Fault>) -> Option<Read> {
@@ -311,8 +315,8 @@ impl<E, Q, B> Lines<E, Q, B> {
         let skipped = match memmem::find(&self.input, b"\r\n") {
             Some(end) => {
                 self.mode = Mode::Command;
-                self.begun = self.last_input_at;
-                self.urgent = fault.map(Read::Fault);
+                self.read_started_at = self.last_input_at;
+                self.priority_item = fault.map(Read::Fault);
                 end + 2
             }
             // Keep a trailing CR, since its LF may follow.
@@ -344,7 +348,7 @@ impl<E, Q, B> Lines<E, Q, B> {
 
     /// Switches from lines to `body`.
     pub fn begin_body(&mut self, body: B) {
-        self.begun = self.last_input_at;
+        self.read_started_at = self.last_input_at;
         self.mode = Mode::Body(body);
     }
 
@@ -352,7 +356,7 @@ impl<E, Q, B> Lines<E, Q, B> {
     pub fn end_body(&mut self) -> Option<B> {
         match std::mem::replace(&mut self.mode, Mode::Command) {
             Mode::Body(body) => {
-                self.begun = self.last_input_at;
+                self.read_started_at = self.last_input_at;
                 Some(body)
             }
             mode => {
@@ -384,7 +388,7 @@ impl<E, Q, B> Lines<E, Q, B> {
             return Err(WrongAnswer);
         }
         self.mode = Mode::Command;
-        (self.last_input_at, self.begun) = (now, now);
+        (self.last_input_at, self.read_started_at) = (now, now);
         Ok(())
     }
 
@@ -392,7 +396,7 @@ impl<E, Q, B> Lines<E, Q, B> {
     pub fn count_error(&mut self) {
         self.errors += 1;
         if self.errors > self.rules.errors_max {
-            self.end(Cause::Errors);
+            self.schedule_close(Cause::Errors);
         }
     }
 
@@ -400,7 +404,7 @@ impl<E, Q, B> Lines<E, Q, B> {
     pub fn count_unknown_command(&mut self) {
         self.unknown_commands += 1;
         if self.unknown_commands > self.rules.unknown_commands_max {
-            self.end(Cause::UnknownCommands);
+            self.schedule_close(Cause::UnknownCommands);
         }
     }
 
@@ -408,13 +412,13 @@ impl<E, Q, B> Lines<E, Q, B> {
     pub fn count_auth_failure(&mut self) {
         self.auth_failures += 1;
         if self.auth_failures >= self.rules.auth_failures_max {
-            self.end(Cause::AuthFailures);
+            self.schedule_close(Cause::AuthFailures);
         }
     }
 
     /// Makes the protocol close the connection next. The first cause wins.
-    fn end(&mut self, cause: Cause) {
-        self.urgent.get_or_insert(Read::Close(cause));
+    fn schedule_close(&mut self, cause: Cause) {
+        self.priority_item.get_or_insert(Read::Close(cause));
     }
 
     /// Closes the connection with `event` as its last event, unless it is already closed. Discards the pending question and the

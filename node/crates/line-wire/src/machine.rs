@@ -20,11 +20,11 @@ pub trait Machine {
     type Event;
 
     /// Free space in the input buffer, in bytes. While it is zero, do not read from the client.
-    fn room(&self) -> usize;
+    fn input_capacity(&self) -> usize;
 
     /// Whether the machine takes input now.
     fn wants_input(&self) -> bool {
-        self.room() > 0
+        self.input_capacity() > 0
     }
 
     /// Buffers bytes from the client and returns how many were accepted: at most [`input_capacity`](Self::input_capacity). Pass

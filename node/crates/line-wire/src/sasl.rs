@@ -27,7 +27,7 @@ impl Response {
     }
 
     /// Reads the line that answers a challenge.
-    pub(crate) fn of_line(line: &[u8]) -> Result<Self, Fault> {
+    pub(crate) fn from_line(line: &[u8]) -> Result<Self, Fault> {
         if line == b"*" {
             return Err(Fault::Cancelled);
         }

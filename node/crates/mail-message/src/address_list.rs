@@ -10,7 +10,7 @@ use crate::params::{comment_len, unquote};
 use crate::part::{EnvelopeAddress, RawText};
 
 /// The budget cost of a row, in addition to its values.
-const ROW_VALUES: usize = size_of::<EnvelopeAddress>().div_ceil(VALUE_OVERHEAD);
+const ROW_COST_VALUES: usize = size_of::<EnvelopeAddress>().div_ceil(VALUE_OVERHEAD);
 
 /// Appends the addresses of `value` to `rows` until only `reserve` bytes of `budget` are left.
 pub(crate) fn address_list(value: &[u8], reserve: usize, budget: &mut Budget, rows: &mut Vec<EnvelopeAddress>) {
@@ -18,14 +18,14 @@ pub(crate) fn address_list(value: &[u8], reserve: usize, budget: &mut Budget, ro
         reserve,
         budget,
         rows,
-        words: Words::default(),
+        unbracketed: UnbracketedText::default(),
         angle: None,
         in_group: false,
-        full: false,
+        is_budget_exhausted: false,
     };
     let mut rest = value;
     while let Some((byte, after)) = rest.split_first() {
-        if reader.full {
+        if reader.is_budget_exhausted {
             break;
         }
         rest = reader.token(*byte, rest, after);
@@ -36,7 +36,7 @@ pub(crate) fn address_list(value: &[u8], reserve: usize, budget: &mut Budget, ro
 
 /// The text of the current address outside angle brackets.
 #[derive(Default)]
-struct Words {
+struct UnbracketedText {
     /// The phrase, or an address without brackets, with quoting removed.
     text: Vec<u8>,
     /// Offset in `text` of the last unquoted at sign.
@@ -45,7 +45,7 @@ struct Words {
     space_before: bool,
 }
 
-impl Words {
+impl UnbracketedText {
     fn push(&mut self, bytes: &[u8]) {
         if std::mem::take(&mut self.space_before) && !self.text.is_empty() {
             self.text.push(b' ');
@@ -55,7 +55,7 @@ impl Words {
 }
 
 /// The contents of angle brackets.
-struct Angle {
+struct AngleAddress {
     adl: Option<Vec<u8>>,
     mailbox: Vec<u8>,
     host: Vec<u8>,
@@ -65,10 +65,10 @@ struct ListReader<'a> {
     reserve: usize,
     budget: &'a mut Budget,
     rows: &'a mut Vec<EnvelopeAddress>,
-    words: Words,
-    angle: Option<Angle>,
+    unbracketed: UnbracketedText,
+    angle: Option<AngleAddress>,
     in_group: bool,
-    full: bool,
+    is_budget_exhausted: bool,
 }
 
 impl ListReader<'_> {
@@ -76,18 +76,18 @@ impl ListReader<'_> {
     /// it.
     fn token<'b>(&mut self, byte: u8, rest: &'b [u8], after: &'b [u8]) -> &'b [u8] {
         match byte {
-            b' ' | b'\t' | b'\r' | b'\n' => self.words.space_before = true,
+            b' ' | b'\t' | b'\r' | b'\n' => self.unbracketed.space_before = true,
             b'"' => {
                 let (text, len) = unquote(after);
-                self.words.push(&text);
+                self.unbracketed.push(&text);
                 return after.get(len..).unwrap_or_default();
             }
             b'(' => {
                 let len = comment_len(rest);
                 let inside = rest.get(1..len).unwrap_or_default();
                 let inside = inside.strip_suffix(b")").unwrap_or(inside);
-                self.words.comment = Some(unescape(inside.trim_ascii()));
-                self.words.space_before = true;
+                self.unbracketed.comment = Some(unescape(inside.trim_ascii()));
+                self.unbracketed.space_before = true;
                 return rest.get(len..).unwrap_or_default();
             }
             b'<' => {
@@ -97,42 +97,43 @@ impl ListReader<'_> {
             }
             b',' => self.end_address(),
             // A colon before an at sign begins a group. After an at sign it is malformed input.
-            b':' if !self.in_group && self.angle.is_none() && self.words.at_sign.is_none() => self.begin_group(),
+            b':' if !self.in_group && self.angle.is_none() && self.unbracketed.at_sign.is_none() => self.begin_group(),
             b';' => {
                 self.end_address();
                 self.end_group();
             }
             b'@' => {
-                self.words.push(b"@");
-                self.words.at_sign = Some(self.words.text.len() - 1);
+                self.unbracketed.push(b"@");
+                self.unbracketed.at_sign = Some(self.unbracketed.text.len() - 1);
             }
             b'\\' => {
-                let (escaped, later) = after.split_at(after.len().min(1));
-                self.words.push(escaped);
-                return later;
+                let (escaped, remainder) = after.split_at(after.len().min(1));
+                self.unbracketed.push(escaped);
+                return remainder;
             }
             _ => {
                 let is_special = |byte: &u8| b" \t\r\n\"(<,:;@\\".contains(byte);
                 let len = rest.iter().position(is_special).unwrap_or(rest.len()).max(1);
-                let (word, later) = rest.split_at(len.min(rest.len()));
-                self.words.push(word);
-                return later;
+                let (word, remainder) = rest.split_at(len.min(rest.len()));
+                self.unbracketed.push(word);
+                return remainder;
             }
         }
         after
     }
 
     fn begin_group(&mut self) {
-        let words = std::mem::take(&mut self.words);
+        let words = std::mem::take(&mut self.unbracketed);
         let name = if words.text.is_empty() {
             words.comment.unwrap_or_default()
         } else {
             words.text
         };
         // A group takes two rows, so the end row is charged together with the start row.
-        if !self.budget.charge_with_reserve(self.reserve, ROW_VALUES, 0) || !self.push_row(None, None, Some(name), None)
+        if !self.budget.charge_with_reserve(self.reserve, ROW_COST_VALUES, 0)
+            || !self.push_row(None, None, Some(name), None)
         {
-            self.full = true;
+            self.is_budget_exhausted = true;
             return;
         }
         self.in_group = true;
@@ -145,10 +146,10 @@ impl ListReader<'_> {
     }
 
     fn end_address(&mut self) {
-        let words = std::mem::take(&mut self.words);
-        let some = |bytes: Vec<u8>| (!bytes.is_empty()).then_some(bytes);
+        let words = std::mem::take(&mut self.unbracketed);
+        let non_empty = |bytes: Vec<u8>| (!bytes.is_empty()).then_some(bytes);
         if let Some(angle) = self.angle.take() {
-            let name = some(words.text).or_else(|| words.comment.and_then(some));
+            let name = non_empty(words.text).or_else(|| words.comment.and_then(non_empty));
             if name.is_some() || !angle.mailbox.is_empty() || !angle.host.is_empty() {
                 self.push_row(name, angle.adl, Some(angle.mailbox), Some(angle.host));
             }
@@ -167,7 +168,7 @@ impl ListReader<'_> {
             }
             None => (words.text, Vec::new()),
         };
-        self.push_row(words.comment.and_then(some), None, Some(mailbox), Some(host));
+        self.push_row(words.comment.and_then(non_empty), None, Some(mailbox), Some(host));
     }
 
     fn push_row(
@@ -179,12 +180,17 @@ impl ListReader<'_> {
     ) -> bool {
         let values = [&name, &adl, &mailbox, &host];
         let bytes = values.iter().map(|value| value.as_ref().map_or(0, Vec::len)).sum();
-        let cost = ROW_VALUES + values.len();
-        let charged = !self.full && self.budget.charge_with_reserve(self.reserve, cost, bytes);
-        self.full |= !charged;
+        let cost = ROW_COST_VALUES + values.len();
+        let charged = !self.is_budget_exhausted && self.budget.charge_with_reserve(self.reserve, cost, bytes);
+        self.is_budget_exhausted |= !charged;
         if charged {
-            let keep = |value: Option<Vec<u8>>| value.map(|bytes| RawText::from(&*bytes));
-            let (name, adl, mailbox, host) = (keep(name), keep(adl), keep(mailbox), keep(host));
+            let to_raw_text = |value: Option<Vec<u8>>| value.map(|bytes| RawText::from(&*bytes));
+            let (name, adl, mailbox, host) = (
+                to_raw_text(name),
+                to_raw_text(adl),
+                to_raw_text(mailbox),
+                to_raw_text(host),
+            );
             self.rows.push(EnvelopeAddress {
                 name,
                 adl,
@@ -197,23 +203,23 @@ impl ListReader<'_> {
 }
 
 /// Parses the input after `<`, through the closing `>`. Also returns the consumed length.
-fn angle_address(bytes: &[u8]) -> (Angle, usize) {
+fn angle_address(bytes: &[u8]) -> (AngleAddress, usize) {
     let mut text = Vec::new();
     let mut at_sign = None;
     let mut adl = None;
-    let mut at = 0;
-    while let Some(byte) = bytes.get(at) {
+    let mut pos = 0;
+    while let Some(byte) = bytes.get(pos) {
         match byte {
             b'>' => {
-                at += 1;
+                pos += 1;
                 break;
             }
             b'"' => {
-                let (inside, len) = unquote(bytes.get(at + 1..).unwrap_or_default());
+                let (inside, len) = unquote(bytes.get(pos + 1..).unwrap_or_default());
                 text.extend_from_slice(&inside);
-                at += len;
+                pos += len;
             }
-            b'(' => at += comment_len(bytes.get(at..).unwrap_or_default()) - 1,
+            b'(' => pos += comment_len(bytes.get(pos..).unwrap_or_default()) - 1,
             // A route: `@a,@b:` before the address (RFC 5322 4.4).
             b':' if adl.is_none() && text.first() == Some(&b'@') => {
                 adl = Some(std::mem::take(&mut text));
@@ -226,9 +232,9 @@ fn angle_address(bytes: &[u8]) -> (Angle, usize) {
             }
             _ => text.push(*byte),
         }
-        at += 1;
+        pos += 1;
     }
-    let at = at.min(bytes.len());
+    let pos = pos.min(bytes.len());
     let (mailbox, host) = match at_sign {
         Some(sign) => {
             let (mailbox, host) = text.split_at(sign);
@@ -239,7 +245,7 @@ fn angle_address(bytes: &[u8]) -> (Angle, usize) {
         }
         None => (text.trim_ascii().to_vec(), Vec::new()),
     };
-    (Angle { adl, mailbox, host }, at)
+    (AngleAddress { adl, mailbox, host }, pos)
 }
 
 fn strip_whitespace(bytes: &[u8]) -> Vec<u8> {
@@ -269,7 +275,7 @@ mod tests {
     use super::*;
 
     /// Rows as `name|adl|mailbox|host`, with `-` for NIL.
-    fn read(value: &str) -> Vec<String> {
+    fn parse_rows(value: &str) -> Vec<String> {
         let mut rows = Vec::new();
         address_list(value.as_bytes(), 0, &mut Budget::new(1 << 20), &mut rows);
         let text = |value: &Option<RawText>| match value {
@@ -324,7 +330,7 @@ mod tests {
             ("a@[IPv6:::1], b@c", &["-|-|a|[IPv6:::1]", "-|-|b|c"]),
         ];
         for (value, rows) in cases {
-            assert_eq!(read(value), rows, "{value}");
+            assert_eq!(parse_rows(value), rows, "{value}");
         }
     }
 
@@ -336,8 +342,8 @@ mod tests {
         address_list(value.as_bytes(), 5_000, &mut budget, &mut rows);
         assert!(rows.len() > 10 && rows.len() < 100, "{}", rows.len());
         assert_eq!(rows.last(), Some(&EnvelopeAddress::default()));
-        let legal = rows.iter().filter(|row| row.host.as_deref() == Some(b"b.test")).count();
-        assert_eq!(legal, rows.len() - 2);
+        let valid_row_count = rows.iter().filter(|row| row.host.as_deref() == Some(b"b.test")).count();
+        assert_eq!(valid_row_count, rows.len() - 2);
         assert!(budget.spent() <= 10_000);
     }
 }

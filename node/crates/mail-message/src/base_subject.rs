@@ -16,7 +16,7 @@ pub fn is_reply_or_forward(value: &[u8]) -> bool {
 
 /// The base subject, and whether a marker was removed.
 fn strip_markers(value: &[u8]) -> (String, bool) {
-    let mut is_marked = false;
+    let mut has_marker = false;
     let text = decode_text(value);
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     // Bound the text searched for markers, because a run of blobs is rescanned once per blob.
@@ -24,12 +24,12 @@ fn strip_markers(value: &[u8]) -> (String, bool) {
     loop {
         // Step 2: trailers.
         while let Some(before) = strip_end(rest, "(fwd)") {
-            (rest, is_marked) = (before, true);
+            (rest, has_marker) = (before, true);
         }
         // Steps 3 to 5: leaders, then a blob unless removing it would leave nothing.
         loop {
             if let Some(after) = strip_leader(rest) {
-                (rest, is_marked) = (after, true);
+                (rest, has_marker) = (after, true);
             } else if let Some(after) = strip_blob(rest).filter(|after| !after.is_empty()) {
                 rest = after;
             } else {
@@ -40,12 +40,12 @@ fn strip_markers(value: &[u8]) -> (String, bool) {
         let inside = strip_start(rest, "[fwd:").and_then(|inside| inside.strip_suffix(']'));
         match inside {
             Some(inside) => {
-                (rest, is_marked) = (inside.trim(), true);
+                (rest, has_marker) = (inside.trim(), true);
             }
             None => break,
         }
     }
-    (truncate(rest, BASE_SUBJECT_BYTES_MAX).to_owned(), is_marked)
+    (truncate(rest, BASE_SUBJECT_BYTES_MAX).to_owned(), has_marker)
 }
 
 /// Truncates `text` to `bytes_max` at a character boundary.
@@ -57,14 +57,14 @@ fn truncate(text: &str, bytes_max: usize) -> &str {
     text.get(..end).unwrap_or_default()
 }
 
-fn strip_start<'a>(text: &'a str, mark: &str) -> Option<&'a str> {
-    let (head, tail) = text.split_at_checked(mark.len())?;
-    head.eq_ignore_ascii_case(mark).then_some(tail)
+fn strip_start<'a>(text: &'a str, prefix: &str) -> Option<&'a str> {
+    let (head, tail) = text.split_at_checked(prefix.len())?;
+    head.eq_ignore_ascii_case(prefix).then_some(tail)
 }
 
-fn strip_end<'a>(text: &'a str, mark: &str) -> Option<&'a str> {
-    let (head, tail) = text.split_at_checked(text.len().checked_sub(mark.len())?)?;
-    tail.eq_ignore_ascii_case(mark).then(|| head.trim_end())
+fn strip_end<'a>(text: &'a str, suffix: &str) -> Option<&'a str> {
+    let (head, tail) = text.split_at_checked(text.len().checked_sub(suffix.len())?)?;
+    tail.eq_ignore_ascii_case(suffix).then(|| head.trim_end())
 }
 
 /// `subj-leader`: blobs, then re, fw or fwd, then perhaps a blob, then a colon.

@@ -18,8 +18,8 @@ impl Markup {
     pub(crate) fn of(mime: &MimeFields) -> Self {
         let has_param =
             |name, value| param_value(&mime.params, name).is_some_and(|actual| actual.eq_ignore_ascii_case(value));
-        let is = |subtype: &[u8]| mime.subtype.eq_ignore_ascii_case(subtype);
-        if is(b"html") || is(b"x-amp-html") || is(b"watch-html") {
+        let has_subtype = |subtype: &[u8]| mime.subtype.eq_ignore_ascii_case(subtype);
+        if has_subtype(b"html") || has_subtype(b"x-amp-html") || has_subtype(b"watch-html") {
             Self::Html(HtmlText::default())
         } else if has_param("format", "flowed") {
             Self::Flowed(FlowedText::new(has_param("delsp", "yes")))

@@ -12,9 +12,9 @@ pub(crate) struct Budget {
 }
 
 impl Budget {
-    pub(crate) fn new(left: usize) -> Self {
+    pub(crate) fn new(capacity: usize) -> Self {
         Self {
-            remaining: left,
+            remaining: capacity,
             spent: 0,
         }
     }
@@ -29,9 +29,9 @@ impl Budget {
     }
 
     /// Like [`Budget::charge`], but the first `prepaid` bytes have already been charged.
-    pub(crate) fn charge_excess(&mut self, free: usize, values: usize, bytes: usize) -> bool {
-        let rest = (bytes + values * VALUE_OVERHEAD).saturating_sub(free);
-        self.charge(0, rest)
+    pub(crate) fn charge_excess(&mut self, prepaid: usize, values: usize, bytes: usize) -> bool {
+        let excess = (bytes + values * VALUE_OVERHEAD).saturating_sub(prepaid);
+        self.charge(0, excess)
     }
 
     /// Like [`Budget::charge`], but leaves at least `reserve` bytes.

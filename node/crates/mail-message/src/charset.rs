@@ -13,13 +13,13 @@ use crate::limits::CHARSET_LINE_BYTES_MAX;
 #[must_use]
 pub fn decode_charset(charset: &[u8], bytes: &[u8]) -> String {
     match Coding::of(charset) {
-        Coding::Known(encoding) => encoding.decode_without_bom_handling(bytes).0.into_owned(),
-        Coding::Lines(decode) => decode(bytes),
-        Coding::Guess => guess(bytes),
+        Coding::Incremental(encoding) => encoding.decode_without_bom_handling(bytes).0.into_owned(),
+        Coding::LineByLine(decode) => decode(bytes),
+        Coding::Guess => decode_utf8_or_windows_1252(bytes),
     }
 }
 
-fn guess(bytes: &[u8]) -> String {
+fn decode_utf8_or_windows_1252(bytes: &[u8]) -> String {
     match std::str::from_utf8(bytes) {
         Ok(text) => text.to_owned(),
         Err(_) => WINDOWS_1252.decode_without_bom_handling(bytes).0.into_owned(),
@@ -28,9 +28,9 @@ fn guess(bytes: &[u8]) -> String {
 
 enum Coding {
     /// Decoded incrementally.
-    Known(&'static Encoding),
+    Incremental(&'static Encoding),
     /// Decoded one whole line at a time.
-    Lines(DecoderFnc),
+    LineByLine(DecoderFnc),
     /// UTF-8 if valid, otherwise windows-1252.
     Guess,
 }
@@ -45,7 +45,7 @@ impl Coding {
             return Self::Guess;
         }
         if label.eq_ignore_ascii_case(b"utf8") || label.eq_ignore_ascii_case(b"utf-8") {
-            return Self::Known(UTF_8);
+            return Self::Incremental(UTF_8);
         }
         // Microsoft's reports use this label.
         let label = if label.eq_ignore_ascii_case(b"unicode-1-1-utf-7") {
@@ -56,19 +56,19 @@ impl Coding {
         match Encoding::for_label(label) {
             // This decoder would discard every byte, although much of such text is ASCII.
             Some(encoding) if encoding == REPLACEMENT => Self::Guess,
-            Some(encoding) => Self::Known(encoding),
-            None => charset_decoder(label).map_or(Self::Guess, Self::Lines),
+            Some(encoding) => Self::Incremental(encoding),
+            None => charset_decoder(label).map_or(Self::Guess, Self::LineByLine),
         }
     }
 }
 
 /// A streaming charset decoder. Buffers at most one line, and only for charsets that need it.
 pub struct CharsetReader {
-    coding: Streaming,
+    coding: StreamDecoder,
     line: Vec<u8>,
 }
 
-enum Streaming {
+enum StreamDecoder {
     Known(Box<Decoder>),
     Lines(DecoderFnc),
 }
@@ -78,9 +78,9 @@ impl CharsetReader {
     #[must_use]
     pub fn new(charset: &[u8]) -> Self {
         let coding = match Coding::of(charset) {
-            Coding::Known(encoding) => Streaming::Known(Box::new(encoding.new_decoder())),
-            Coding::Lines(decode) => Streaming::Lines(decode),
-            Coding::Guess => Streaming::Lines(guess),
+            Coding::Incremental(encoding) => StreamDecoder::Known(Box::new(encoding.new_decoder())),
+            Coding::LineByLine(decode) => StreamDecoder::Lines(decode),
+            Coding::Guess => StreamDecoder::Lines(decode_utf8_or_windows_1252),
         };
         Self {
             coding,
@@ -91,19 +91,19 @@ impl CharsetReader {
     /// Decodes `bytes` and appends the completed text to `out`.
     pub fn push(&mut self, bytes: &[u8], out: &mut String) {
         match &mut self.coding {
-            Streaming::Known(decoder) => decode_piece(decoder, bytes, false, out),
-            Streaming::Lines(decode) => {
+            StreamDecoder::Known(decoder) => decode_piece(decoder, bytes, false, out),
+            StreamDecoder::Lines(decode) => {
                 for piece in bytes.split_inclusive(|byte| *byte == b'\n') {
                     let mut rest = piece;
                     while !rest.is_empty() {
                         let available = CHARSET_LINE_BYTES_MAX.saturating_sub(self.line.len()).max(1);
-                        let (now, later) = rest.split_at(available.min(rest.len()));
-                        self.line.extend_from_slice(now);
-                        rest = later;
+                        let (head, tail) = rest.split_at(available.min(rest.len()));
+                        self.line.extend_from_slice(head);
+                        rest = tail;
                         if self.line.len() >= CHARSET_LINE_BYTES_MAX || self.line.last() == Some(&b'\n') {
-                            let whole = complete_prefix_len(&self.line);
-                            out.push_str(&decode(&self.line[..whole]));
-                            self.line.drain(..whole);
+                            let complete_len = complete_prefix_len(&self.line);
+                            out.push_str(&decode(&self.line[..complete_len]));
+                            self.line.drain(..complete_len);
                         }
                     }
                 }
@@ -114,8 +114,8 @@ impl CharsetReader {
     /// Flushes the remaining text.
     pub fn finish(mut self, out: &mut String) {
         match &mut self.coding {
-            Streaming::Known(decoder) => decode_piece(decoder, b"", true, out),
-            Streaming::Lines(decode) => out.push_str(&decode(&self.line)),
+            StreamDecoder::Known(decoder) => decode_piece(decoder, b"", true, out),
+            StreamDecoder::Lines(decode) => out.push_str(&decode(&self.line)),
         }
     }
 }
@@ -131,21 +131,21 @@ fn complete_prefix_len(line: &[u8]) -> usize {
     }
 }
 
-fn decode_piece(decoder: &mut Decoder, bytes: &[u8], last: bool, out: &mut String) {
+fn decode_piece(decoder: &mut Decoder, bytes: &[u8], is_last: bool, out: &mut String) {
     let capacity = decoder.max_utf8_buffer_length(bytes.len()).unwrap_or(bytes.len());
     out.reserve(capacity);
     // With that capacity the decoder consumes all of the input.
-    let _ = decoder.decode_to_string(bytes, out, last);
+    let _ = decoder.decode_to_string(bytes, out, is_last);
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn streamed(charset: &[u8], bytes: &[u8], cut: usize) -> String {
+    fn streamed(charset: &[u8], bytes: &[u8], chunk_size: usize) -> String {
         let mut reader = CharsetReader::new(charset);
         let mut out = String::new();
-        bytes.chunks(cut).for_each(|chunk| reader.push(chunk, &mut out));
+        bytes.chunks(chunk_size).for_each(|chunk| reader.push(chunk, &mut out));
         reader.finish(&mut out);
         out
     }
@@ -171,11 +171,11 @@ mod tests {
         ];
         for (charset, bytes, text) in cases {
             assert_eq!(decode_charset(charset.as_bytes(), bytes), text, "{charset}");
-            for cut in 1..4 {
+            for chunk_size in 1..4 {
                 assert_eq!(
-                    streamed(charset.as_bytes(), bytes, cut),
+                    streamed(charset.as_bytes(), bytes, chunk_size),
                     text,
-                    "{charset} in pieces of {cut}"
+                    "{charset} in pieces of {chunk_size}"
                 );
             }
         }

@@ -45,22 +45,22 @@ impl SentDate {
     /// Parses the value of a Date field. Returns `None` if it has no valid date.
     #[must_use]
     pub fn parse(value: &[u8]) -> Option<Self> {
-        let mut draft = DateFields::default();
-        let mut plain = without_comments(value);
-        if !plain.is_ascii() || plain.contains(&b'?') {
-            let text = fold(&decode_text(&plain)).replace(is_combining_mark, "");
-            plain = without_comments(text.as_bytes());
+        let mut fields = DateFields::default();
+        let mut uncommented = without_comments(value);
+        if !uncommented.is_ascii() || uncommented.contains(&b'?') {
+            let text = fold(&decode_text(&uncommented)).replace(is_combining_mark, "");
+            uncommented = without_comments(text.as_bytes());
         }
-        let mut rest = plain.as_slice();
+        let mut rest = uncommented.as_slice();
         while let Some((byte, after)) = rest.split_first() {
             rest = match byte {
-                b'+' | b'-' if draft.time.is_some() => draft.numeric_zone(*byte == b'-', after),
-                b'0'..=b'9' => draft.number(rest)?,
-                b'a'..=b'z' | b'A'..=b'Z' => draft.word(rest),
+                b'+' | b'-' if fields.time.is_some() => fields.numeric_zone(*byte == b'-', after),
+                b'0'..=b'9' => fields.number(rest)?,
+                b'a'..=b'z' | b'A'..=b'Z' => fields.word(rest),
                 _ => after,
             };
         }
-        draft.date()
+        fields.date()
     }
 
     /// Days from 1970-01-01 to the date as written, zone and time disregarded: what SENTBEFORE, SENTON and SENTSINCE
@@ -75,28 +75,28 @@ impl SentDate {
 
 /// Replaces each comment with a space and removes spaces around colons (RFC 5322 4.3 allows both within a time).
 fn without_comments(value: &[u8]) -> Vec<u8> {
-    let mut plain: Vec<u8> = Vec::with_capacity(value.len());
+    let mut out: Vec<u8> = Vec::with_capacity(value.len());
     let mut rest = value;
     while let Some((byte, after)) = rest.split_first() {
-        let whole = rest;
+        let from_current_byte = rest;
         rest = after;
         match byte {
             b'(' | b' ' | b'\t' | b'\r' | b'\n' => {
                 if *byte == b'(' {
-                    rest = skip_comment(whole);
+                    rest = skip_comment(from_current_byte);
                 }
-                if !matches!(plain.last(), Some(b' ' | b':')) {
-                    plain.push(b' ');
+                if !matches!(out.last(), Some(b' ' | b':')) {
+                    out.push(b' ');
                 }
             }
             b':' => {
-                plain.truncate(plain.trim_ascii_end().len());
-                plain.push(b':');
+                out.truncate(out.trim_ascii_end().len());
+                out.push(b':');
             }
-            _ => plain.push(*byte),
+            _ => out.push(*byte),
         }
     }
-    plain
+    out
 }
 
 fn skip_comment(bytes: &[u8]) -> &[u8] {
@@ -165,7 +165,7 @@ impl DateFields {
         Some(rest)
     }
 
-    fn numeric_zone<'a>(&mut self, west: bool, bytes: &'a [u8]) -> &'a [u8] {
+    fn numeric_zone<'a>(&mut self, is_west: bool, bytes: &'a [u8]) -> &'a [u8] {
         let Some((number, digits, mut rest)) = take_number(bytes) else {
             return bytes;
         };
@@ -187,7 +187,7 @@ impl DateFields {
         let total = i16::try_from(hours * 60 + minutes).unwrap_or(0);
         // The first zone wins, but a numeric offset overrides a preceding name, as in `GMT+0100`.
         if self.zone_minutes.is_none_or(|zone| zone == 0) {
-            self.zone_minutes = Some(if west { -total } else { total });
+            self.zone_minutes = Some(if is_west { -total } else { total });
         }
         rest
     }
@@ -198,14 +198,14 @@ impl DateFields {
             .position(|byte| !byte.is_ascii_alphabetic())
             .unwrap_or(bytes.len());
         let (word, rest) = bytes.split_at(len);
-        let begins = |name: &&str| {
+        let is_prefix_of_word = |name: &&str| {
             word.get(..name.len())
                 .is_some_and(|head| head.eq_ignore_ascii_case(name.as_bytes()))
         };
-        if let Some(nth) = MONTHS.iter().position(|names| names.iter().any(begins))
+        if let Some(month_index) = MONTHS.iter().position(|names| names.iter().any(is_prefix_of_word))
             && self.time.is_none_or(|_| self.month.is_none())
         {
-            self.month = u8::try_from(nth + 1).ok();
+            self.month = u8::try_from(month_index + 1).ok();
         } else if self.time.is_some() {
             self.named_zone(word);
         }
@@ -293,9 +293,9 @@ mod tests {
             ("1970-01-02T01:00:00.250+01:00", 86_400, 60),
         ];
         for (value, utc_seconds, offset_minutes) in cases {
-            let read = SentDate::parse(value.as_bytes());
+            let parsed = SentDate::parse(value.as_bytes());
             assert_eq!(
-                read,
+                parsed,
                 Some(SentDate {
                     utc_seconds,
                     offset_minutes
@@ -317,10 +317,10 @@ mod tests {
 
     #[test]
     fn day_is_the_written_date_in_every_zone() {
-        let late = SentDate::parse(b"17 Jul 1996 23:30:00 -0700").expect("date");
-        let early = SentDate::parse(b"17 Jul 1996 00:30:00 +1400").expect("date");
-        assert_eq!(Some(late.day()), day_number(1996, 7, 17));
-        assert_eq!(late.day(), early.day());
+        let late_evening = SentDate::parse(b"17 Jul 1996 23:30:00 -0700").expect("date");
+        let early_morning = SentDate::parse(b"17 Jul 1996 00:30:00 +1400").expect("date");
+        assert_eq!(Some(late_evening.day()), day_number(1996, 7, 17));
+        assert_eq!(late_evening.day(), early_morning.day());
     }
 
     #[test]

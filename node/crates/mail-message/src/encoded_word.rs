@@ -25,7 +25,7 @@ pub fn decode_text(value: &[u8]) -> String {
     let value = unfold(value);
     let mut rest = value.trim_ascii();
     let mut out = String::with_capacity(rest.len());
-    let mut pending: Option<Pending<'_>> = None;
+    let mut pending: Option<PendingWord<'_>> = None;
     while !rest.is_empty() {
         let Some((before, word, after)) = next_word(rest) else {
             break;
@@ -40,7 +40,7 @@ pub fn decode_text(value: &[u8]) -> String {
                 flush(&mut pending, &mut out);
                 let mut bytes = Vec::new();
                 word.decode_into(&mut bytes);
-                pending = Some(Pending {
+                pending = Some(PendingWord {
                     charset: word.charset,
                     bytes,
                 });
@@ -53,24 +53,24 @@ pub fn decode_text(value: &[u8]) -> String {
     out
 }
 
-struct Pending<'a> {
+struct PendingWord<'a> {
     charset: &'a [u8],
     bytes: Vec<u8>,
 }
 
-fn flush(pending: &mut Option<Pending<'_>>, out: &mut String) {
-    if let Some(Pending { charset, bytes }) = pending.take() {
+fn flush(pending: &mut Option<PendingWord<'_>>, out: &mut String) {
+    if let Some(PendingWord { charset, bytes }) = pending.take() {
         out.push_str(&decode_charset(charset, &bytes));
     }
 }
 
-struct Word<'a> {
+struct EncodedWord<'a> {
     charset: &'a [u8],
     is_base64: bool,
     text: &'a [u8],
 }
 
-impl Word<'_> {
+impl EncodedWord<'_> {
     fn decode_into(&self, out: &mut Vec<u8>) {
         if self.is_base64 {
             let mut reader = TransferReader::new(TransferEncoding::Base64);
@@ -90,19 +90,19 @@ impl Word<'_> {
 }
 
 /// Splits `bytes` at the first encoded word into the preceding bytes, the word, and the following bytes.
-fn next_word(bytes: &[u8]) -> Option<(&[u8], Word<'_>, &[u8])> {
-    let mut from = 0;
+fn next_word(bytes: &[u8]) -> Option<(&[u8], EncodedWord<'_>, &[u8])> {
+    let mut search_start = 0;
     loop {
-        let start = from + find(bytes.get(from..)?, b"=?")?;
+        let start = search_start + find(bytes.get(search_start..)?, b"=?")?;
         if let Some((word, len)) = word_at(bytes.get(start + 2..)?) {
             return Some((bytes.get(..start)?, word, bytes.get(start + 2 + len..)?));
         }
-        from = start + 1;
+        search_start = start + 1;
     }
 }
 
 /// Parses a word after its opening `=?`. Also returns its length through the closing `?=`.
-fn word_at(bytes: &[u8]) -> Option<(Word<'_>, usize)> {
+fn word_at(bytes: &[u8]) -> Option<(EncodedWord<'_>, usize)> {
     let charset_end = memchr::memchr(b'?', bytes)?;
     let (charset, rest) = bytes.split_at_checked(charset_end)?;
     let coding = *rest.get(1)?;
@@ -112,15 +112,16 @@ fn word_at(bytes: &[u8]) -> Option<(Word<'_>, usize)> {
         _ => return None,
     };
     let text = rest.get(2..)?.strip_prefix(b"?")?;
-    let legal = |byte: &u8| byte.is_ascii_graphic() && !matches!(byte, b'(' | b')' | b'<' | b'>' | b'@' | b',' | b'"');
-    if charset.is_empty() || !charset.iter().all(legal) {
+    let is_charset_char =
+        |byte: &u8| byte.is_ascii_graphic() && !matches!(byte, b'(' | b')' | b'<' | b'>' | b'@' | b',' | b'"');
+    if charset.is_empty() || !charset.iter().all(is_charset_char) {
         return None;
     }
     // The text may begin with `=`, as in `=?x?q?=41?=`, so search for `?=` only from the start of the text.
     let text_end = find(text.get(..ENCODED_WORD_BYTES_MAX).unwrap_or(text), b"?=")?;
     let text = text.get(..text_end)?;
     Some((
-        Word {
+        EncodedWord {
             charset,
             is_base64,
             text,

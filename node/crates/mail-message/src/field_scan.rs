@@ -28,7 +28,7 @@ pub(crate) struct FieldScan {
     name: Vec<u8>,
     value: Vec<u8>,
     /// Whether the caller wants the current field.
-    wanted: bool,
+    is_wanted: bool,
 }
 
 impl FieldScan {
@@ -36,13 +36,13 @@ impl FieldScan {
     /// wanted.
     pub(crate) fn push_piece(&mut self, piece: &[u8], wants: impl Fn(&[u8]) -> bool) -> Option<ScannedField> {
         let first = piece.first()?;
-        let mut ended = None;
+        let mut completed_field = None;
         let mut rest = piece;
         if self.state == State::LineStart {
             if matches!(first, b' ' | b'\t') {
                 self.state = State::Value;
             } else {
-                ended = self.end();
+                completed_field = self.end();
                 self.state = State::Name;
             }
         }
@@ -56,15 +56,15 @@ impl FieldScan {
                 rest = value.get(1..).unwrap_or_default();
                 let len = self.name.trim_ascii_end().len();
                 self.name.truncate(len);
-                self.wanted = (1..=FIELD_NAME_BYTES_MAX).contains(&len) && wants(&self.name);
+                self.is_wanted = (1..=FIELD_NAME_BYTES_MAX).contains(&len) && wants(&self.name);
                 self.state = State::Value;
             }
         }
-        if self.state == State::Value && self.wanted {
+        if self.state == State::Value && self.is_wanted {
             let available = FIELD_BYTES_MAX.saturating_sub(self.value.len());
             self.value.extend_from_slice(rest.get(..available).unwrap_or(rest));
         }
-        ended
+        completed_field
     }
 
     /// Ends the current line. `had_cr` is true if the last byte fed was the CR of the line ending.
@@ -79,14 +79,14 @@ impl FieldScan {
         if self.state == State::Name {
             // No colon: continuations of this line belong to no field.
             self.name.clear();
-            self.wanted = false;
+            self.is_wanted = false;
         }
         self.state = State::LineStart;
     }
 
     /// Ends the header and returns its last field, if wanted.
     pub(crate) fn end(&mut self) -> Option<ScannedField> {
-        let wanted = std::mem::take(&mut self.wanted);
+        let wanted = std::mem::take(&mut self.is_wanted);
         self.state = State::LineStart;
         let name = std::mem::take(&mut self.name);
         let value = std::mem::take(&mut self.value);

@@ -62,7 +62,7 @@ pub(crate) struct HeaderDraft {
     /// Present if the header is that of a message.
     envelope: Option<Box<Envelope>>,
     /// Present if this is the top-level header.
-    facts: Option<Box<MessageMetadata>>,
+    metadata: Option<Box<MessageMetadata>>,
 }
 
 /// The result of parsing a complete header.
@@ -70,17 +70,17 @@ pub(crate) struct ParsedHeader {
     pub(crate) kind: PartKind,
     pub(crate) mime: MimeFields,
     pub(crate) envelope: Option<Box<Envelope>>,
-    pub(crate) facts: Option<Box<MessageMetadata>>,
+    pub(crate) metadata: Option<Box<MessageMetadata>>,
     /// The boundary, if the part is a multipart.
     pub(crate) boundary: Option<Vec<u8>>,
 }
 
 impl HeaderDraft {
     /// Starts a header. `is_root` marks the header of any message, and `is_top_level` the top-level header.
-    pub(crate) fn new(is_root: bool, is_first: bool) -> Self {
+    pub(crate) fn new(is_root: bool, is_top_level: bool) -> Self {
         Self {
             envelope: is_root.then(Box::default),
-            facts: is_first.then(Box::default),
+            metadata: is_top_level.then(Box::default),
             ..Self::default()
         }
     }
@@ -96,7 +96,7 @@ impl HeaderDraft {
         if name.starts_with(b"content-") {
             self.add_mime_field(&name, &field.value, &mut budgets.mime);
         } else if let Some(envelope) = &mut self.envelope {
-            if let Some(facts) = &mut self.facts {
+            if let Some(facts) = &mut self.metadata {
                 facts.add_field(&name, &field.value, envelope);
             }
             add_envelope_field(envelope, &name, &field.value, &mut budgets.envelopes);
@@ -127,24 +127,25 @@ impl HeaderDraft {
 
     /// Determines the kind of the part. In a digest, a part without Content-Type is a message (RFC 2046 5.1.5). A container is
     /// treated as text if the limits allow no more parts (`can_nest` is false), and so is a multipart without a usable boundary.
-    pub(crate) fn finish(self, in_digest: bool, can_nest: bool, opens_global: bool) -> ParsedHeader {
+    pub(crate) fn finish(self, in_digest: bool, can_nest: bool, parses_global_messages: bool) -> ParsedHeader {
         let Self {
             mut mime,
             has_content_type,
             content_type,
             envelope,
-            facts,
+            metadata: facts,
         } = self;
         let mut kind = PartKind::Text;
         let mut boundary = None;
-        if let Some(read) = content_type {
-            (mime.media_type, mime.subtype, mime.params) = (read.media_type, read.subtype, read.params);
-            kind = if opens_global && mime.is_global_message() {
+        if let Some(parsed_type) = content_type {
+            (mime.media_type, mime.subtype, mime.params) =
+                (parsed_type.media_type, parsed_type.subtype, parsed_type.params);
+            kind = if parses_global_messages && mime.is_global_message() {
                 PartKind::Message
             } else {
                 kind_of(&mime)
             };
-            boundary = read.boundary.map(|boundary| boundary.trim_ascii_end().to_vec());
+            boundary = parsed_type.boundary.map(|boundary| boundary.trim_ascii_end().to_vec());
         } else if in_digest && !has_content_type {
             mime.media_type = RawText::from(&b"message"[..]);
             mime.subtype = RawText::from(&b"rfc822"[..]);
@@ -168,7 +169,7 @@ impl HeaderDraft {
             kind,
             mime,
             envelope,
-            facts,
+            metadata: facts,
             boundary,
         }
     }
@@ -210,16 +211,16 @@ impl MessageMetadata {
 
 fn add_envelope_field(envelope: &mut Envelope, name: &[u8], value: &[u8], budget: &mut Budget) {
     // Senders matter more than further recipients and may appear later, so reserve budget for them.
-    let [for_senders, for_others] = [2, 1].map(|shares| shares * ENVELOPE_RESERVE_BYTES);
+    let [recipient_reserve, sender_reserve] = [2, 1].map(|shares| shares * ENVELOPE_RESERVE_BYTES);
     match name {
         b"date" => set_if_absent(&mut envelope.date, value, budget),
         b"subject" => set_if_absent(&mut envelope.subject, value, budget),
-        b"from" => address_list(value, for_others, budget, &mut envelope.from),
-        b"sender" => address_list(value, for_others, budget, &mut envelope.sender),
-        b"reply-to" => address_list(value, for_others, budget, &mut envelope.reply_to),
-        b"to" => address_list(value, for_senders, budget, &mut envelope.to),
-        b"cc" => address_list(value, for_senders, budget, &mut envelope.cc),
-        b"bcc" => address_list(value, for_senders, budget, &mut envelope.bcc),
+        b"from" => address_list(value, sender_reserve, budget, &mut envelope.from),
+        b"sender" => address_list(value, sender_reserve, budget, &mut envelope.sender),
+        b"reply-to" => address_list(value, sender_reserve, budget, &mut envelope.reply_to),
+        b"to" => address_list(value, recipient_reserve, budget, &mut envelope.to),
+        b"cc" => address_list(value, recipient_reserve, budget, &mut envelope.cc),
+        b"bcc" => address_list(value, recipient_reserve, budget, &mut envelope.bcc),
         b"in-reply-to" => set_if_absent(&mut envelope.in_reply_to, value, budget),
         b"message-id" => set_if_absent(&mut envelope.message_id, value, budget),
         _ => {}

@@ -20,9 +20,9 @@ pub struct HeaderFilter {
     last_byte_before_line: u8,
     state: State,
     /// The start of the current line, buffered until its name is complete.
-    start: Vec<u8>,
+    line_prefix: Vec<u8>,
     /// Whether the current field passes the filter.
-    passing: bool,
+    is_field_passed: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,8 +45,8 @@ impl HeaderFilter {
             last_byte: 0,
             last_byte_before_line: 0,
             state: State::LineStart,
-            start: Vec::new(),
-            passing: false,
+            line_prefix: Vec::new(),
+            is_field_passed: false,
         }
     }
 
@@ -55,7 +55,7 @@ impl HeaderFilter {
     pub fn removing<N: AsRef<[u8]>>(names: &[N]) -> Self {
         Self {
             joins_stray_lines: true,
-            passing: true,
+            is_field_passed: true,
             ..Self::new(names, true)
         }
     }
@@ -70,8 +70,8 @@ impl HeaderFilter {
         let mut rest = chunk;
         while !rest.is_empty() && self.state != State::Done {
             let len = memchr::memchr(b'\n', rest).map_or(rest.len(), |end| end + 1);
-            let (piece, later) = rest.split_at(len.min(rest.len()));
-            rest = later;
+            let (piece, remainder) = rest.split_at(len.min(rest.len()));
+            rest = remainder;
             self.push_piece(piece, sink);
         }
         rest
@@ -80,61 +80,61 @@ impl HeaderFilter {
     /// Signals the end of the header range.
     pub fn finish(mut self, sink: &mut impl FnMut(&[u8])) {
         if self.state == State::Name {
-            self.decide(None, sink);
+            self.decide_on_field(None, sink);
         }
     }
 
     fn push_piece(&mut self, piece: &[u8], sink: &mut impl FnMut(&[u8])) {
-        let ends = piece.last() == Some(&b'\n');
+        let ends_line = piece.last() == Some(&b'\n');
         let mut rest = piece;
         if self.state == State::LineStart {
-            let continues = matches!(piece.first(), Some(b' ' | b'\t'));
-            self.state = if continues { State::Value } else { State::Name };
+            let is_continuation = matches!(piece.first(), Some(b' ' | b'\t'));
+            self.state = if is_continuation { State::Value } else { State::Name };
         }
         if self.state == State::Name {
             let colon = memchr::memchr(b':', rest);
-            let available = (FIELD_NAME_BYTES_MAX + 1).saturating_sub(self.start.len());
+            let available = (FIELD_NAME_BYTES_MAX + 1).saturating_sub(self.line_prefix.len());
             let len = colon.map_or(rest.len(), |colon| colon + 1).min(available);
-            let (name, later) = rest.split_at(len);
-            self.start.extend_from_slice(name);
-            rest = later;
-            let is_empty_line = matches!(self.start.as_slice(), b"\n" | b"\r\n");
+            let (name, remainder) = rest.split_at(len);
+            self.line_prefix.extend_from_slice(name);
+            rest = remainder;
+            let is_empty_line = matches!(self.line_prefix.as_slice(), b"\n" | b"\r\n");
             if is_empty_line {
-                sink(&self.start);
+                sink(&self.line_prefix);
                 self.state = State::Done;
                 return;
             }
             let name_len = colon
                 .filter(|colon| *colon < available)
-                .map(|_| self.start.len().saturating_sub(1));
-            if name_len.is_some() || ends || self.start.len() > FIELD_NAME_BYTES_MAX {
-                self.decide(name_len, sink);
+                .map(|_| self.line_prefix.len().saturating_sub(1));
+            if name_len.is_some() || ends_line || self.line_prefix.len() > FIELD_NAME_BYTES_MAX {
+                self.decide_on_field(name_len, sink);
                 self.state = State::Value;
             }
         }
-        if self.state == State::Value && self.passing && !rest.is_empty() {
+        if self.state == State::Value && self.is_field_passed && !rest.is_empty() {
             sink(rest);
         }
         self.last_byte = piece.trim_ascii_end().last().copied().unwrap_or(self.last_byte);
-        if ends {
+        if ends_line {
             self.last_byte_before_line = self.last_byte;
             self.state = State::LineStart;
         }
     }
 
-    fn decide(&mut self, name_len: Option<usize>, sink: &mut impl FnMut(&[u8])) {
+    fn decide_on_field(&mut self, name_len: Option<usize>, sink: &mut impl FnMut(&[u8])) {
         let name = name_len
-            .and_then(|len| self.start.get(..len))
+            .and_then(|len| self.line_prefix.get(..len))
             .map(<[u8]>::trim_ascii_end);
         let listed = name.is_some_and(|name| self.names.iter().any(|listed| listed.eq_ignore_ascii_case(name)));
         let is_field = name.is_some_and(|name| !name.is_empty() && name.iter().all(u8::is_ascii_graphic));
-        if is_field || !self.joins_stray_lines || !continues_list(self.last_byte_before_line, &self.start) {
-            self.passing = listed != self.negated;
+        if is_field || !self.joins_stray_lines || !continues_list(self.last_byte_before_line, &self.line_prefix) {
+            self.is_field_passed = listed != self.negated;
         }
-        if self.passing {
-            sink(&self.start);
+        if self.is_field_passed {
+            sink(&self.line_prefix);
         }
-        self.start.clear();
+        self.line_prefix.clear();
     }
 }
 
@@ -151,24 +151,26 @@ mod tests {
     const HEADER: &[u8] =
         b"From: a\r\nSubject: one\r\n\ttwo: three\r\nno field\r\n more\r\nsubject : x\nTo:\r\n\r\nSubject: body\r\n";
 
-    fn run(names: &[&str], negated: bool, header: &[u8], cut: usize) -> String {
+    fn run(names: &[&str], negated: bool, header: &[u8], chunk_size: usize) -> String {
         let mut out = Vec::new();
         let mut filter = HeaderFilter::new(names, negated);
         let mut sink = |bytes: &[u8]| out.extend_from_slice(bytes);
-        header.chunks(cut).for_each(|chunk| filter.push(chunk, &mut sink));
+        header
+            .chunks(chunk_size)
+            .for_each(|chunk| filter.push(chunk, &mut sink));
         filter.finish(&mut sink);
         String::from_utf8(out).expect("ASCII")
     }
 
     #[test]
     fn fields_pass_unchanged_regardless_of_chunking() {
-        for cut in 1..HEADER.len() {
+        for chunk_size in 1..HEADER.len() {
             assert_eq!(
-                run(&["SUBJECT", "none"], false, HEADER, cut),
+                run(&["SUBJECT", "none"], false, HEADER, chunk_size),
                 "Subject: one\r\n\ttwo: three\r\nsubject : x\n\r\n"
             );
             assert_eq!(
-                run(&["subject"], true, HEADER, cut),
+                run(&["subject"], true, HEADER, chunk_size),
                 "From: a\r\nno field\r\n more\r\nTo:\r\n\r\n"
             );
         }
@@ -177,9 +179,9 @@ mod tests {
     #[test]
     fn removing_a_field_also_removes_its_stray_lines() {
         let header = b"first\r\nBcc: a@x,\r\nb@y,\r\nthe team: c@z;\r\nTo: d@x,\r\ne@y\r\nBcc: f@x,\r\ng@y\r\n\r\n";
-        for cut in 1..header.len() {
+        for chunk_size in 1..header.len() {
             let (mut filter, mut out) = (HeaderFilter::removing(&["bcc"]), Vec::new());
-            for chunk in header.chunks(cut) {
+            for chunk in header.chunks(chunk_size) {
                 filter.push(chunk, &mut |kept| out.extend_from_slice(kept));
             }
             assert_eq!(out, b"first\r\nTo: d@x,\r\ne@y\r\n\r\n");
@@ -209,9 +211,12 @@ mod tests {
     fn overlong_field_name_never_matches() {
         let long = "x".repeat(FIELD_NAME_BYTES_MAX + 1);
         let header = format!("{long}: 1\r\na: 2\r\n\r\n");
-        for cut in [1, 7, 1_000] {
-            assert_eq!(run(&[&long], false, header.as_bytes(), cut), "\r\n");
-            assert_eq!(run(&["a"], true, header.as_bytes(), cut), format!("{long}: 1\r\n\r\n"));
+        for chunk_size in [1, 7, 1_000] {
+            assert_eq!(run(&[&long], false, header.as_bytes(), chunk_size), "\r\n");
+            assert_eq!(
+                run(&["a"], true, header.as_bytes(), chunk_size),
+                format!("{long}: 1\r\n\r\n")
+            );
         }
     }
 }

@@ -45,14 +45,14 @@ impl HeaderLines {
         &mut self,
         chunk: &[u8],
         wants: impl Fn(&[u8]) -> bool,
-        mut each: impl FnMut(ScannedField),
+        mut on_field: impl FnMut(ScannedField),
     ) -> usize {
         let mut rest = chunk;
         while !rest.is_empty() && !self.done {
             let end = memchr::memchr(b'\n', rest);
             let piece = rest.get(..end.unwrap_or(rest.len())).unwrap_or_default();
             if let Some(field) = self.scan.push_piece(piece, &wants) {
-                each(field);
+                on_field(field);
             }
             self.line_bytes += piece.len() as u64;
             self.last_was_cr = piece.last().map_or(self.last_was_cr, |byte| *byte == b'\r');
@@ -119,10 +119,10 @@ impl<'a> FieldReader<'a> {
     }
 }
 
-fn push_if_fits(fields: &mut Vec<Field>, left: &mut usize, field: ScannedField) {
+fn push_if_fits(fields: &mut Vec<Field>, bytes_left: &mut usize, field: ScannedField) {
     let cost = field.name.len() + field.value.len() + 2 * VALUE_OVERHEAD;
-    if let Some(rest) = left.checked_sub(cost) {
-        *left = rest;
+    if let Some(rest) = bytes_left.checked_sub(cost) {
+        *bytes_left = rest;
         fields.push(field.into());
     }
 }
@@ -135,13 +135,13 @@ mod tests {
     fn selected_fields_are_read_regardless_of_chunking() {
         let message =
             b"Subject: one\r\n\ttwo\r\nno field\r\n going on\r\nX: y\nSUBJECT :=?utf-8?q?=C3=A4?=\r\n\r\nSubject: body";
-        for cut in 1..message.len() {
+        for chunk_size in 1..message.len() {
             let mut reader = FieldReader::new(&["subject"], 1_000);
-            let over = message.chunks(cut).fold(false, |_, chunk| reader.push(chunk));
-            assert!(over);
+            let has_header_ended = message.chunks(chunk_size).fold(false, |_, chunk| reader.push(chunk));
+            assert!(has_header_ended);
             let fields = reader.finish();
             let texts: Vec<String> = fields.iter().map(Field::text).collect();
-            assert_eq!(texts, ["one\ttwo", "\u{e4}"], "pieces of {cut}");
+            assert_eq!(texts, ["one\ttwo", "\u{e4}"], "pieces of {chunk_size}");
             assert_eq!(fields[1].name, b"SUBJECT");
         }
     }

@@ -121,8 +121,8 @@ impl HtmlText {
     /// Appends the decoded entity, or its source text if it is unknown. Returns whether it was decoded.
     fn end_entity(&self, has_semicolon: bool, out: &mut String) -> bool {
         // Only numeric and Latin-1 entities may omit the semicolon, so `&lang=en` in a URL is preserved.
-        let counts = |letter: &char| has_semicolon || self.name.starts_with("&#") || *letter <= '\u{ff}';
-        let letter = entity(&self.name).filter(counts);
+        let is_decodable = |letter: &char| has_semicolon || self.name.starts_with("&#") || *letter <= '\u{ff}';
+        let letter = entity(&self.name).filter(is_decodable);
         match letter {
             Some(letter) => out.push(letter),
             None => out.push_str(&self.name),
@@ -188,9 +188,9 @@ fn in_hidden(end: &'static str, matched: usize, letter: char) -> State {
 }
 
 /// The character of `&name` or `&#number`.
-fn entity(written: &str) -> Option<char> {
+fn entity(reference: &str) -> Option<char> {
     let mut decoded = String::new();
-    add_html_token(&mut decoded, format!("{written};").as_bytes(), false);
+    add_html_token(&mut decoded, format!("{reference};").as_bytes(), false);
     let letter: char = decoded.parse().ok()?;
     match u8::try_from(letter) {
         // Browsers read these numbers as windows-1252.

@@ -17,10 +17,10 @@ pub fn append_string(bytes: &[u8], out: &mut Vec<u8>) {
     if bytes.len() <= QUOTED_BYTES_MAX && bytes.iter().all(quotable) {
         out.push(b'"');
         let mut rest = bytes;
-        while let Some(at) = memchr::memchr2(b'"', b'\\', rest) {
-            out.extend_from_slice(&rest[..at]);
-            out.extend_from_slice(&[b'\\', rest[at]]);
-            rest = &rest[at + 1..];
+        while let Some(pos) = memchr::memchr2(b'"', b'\\', rest) {
+            out.extend_from_slice(&rest[..pos]);
+            out.extend_from_slice(&[b'\\', rest[pos]]);
+            rest = &rest[pos + 1..];
         }
         out.extend_from_slice(rest);
         out.push(b'"');
@@ -87,8 +87,8 @@ fn append_addresses<T: AsRef<[u8]>>(list: &[EnvelopeAddress<T>], out: &mut Vec<u
         host,
     } in list
     {
-        for (before, value) in [(b'(', name), (b' ', adl), (b' ', mailbox), (b' ', host)] {
-            out.push(before);
+        for (separator, value) in [(b'(', name), (b' ', adl), (b' ', mailbox), (b' ', host)] {
+            out.push(separator);
             append_ntext(value.as_ref(), out);
         }
         out.push(b')');
@@ -143,15 +143,15 @@ fn append_part(structure: &Structure, index: usize, depth: usize, extended: bool
 }
 
 fn append_nested_message(structure: &Structure, index: usize, depth: usize, extended: bool, out: &mut Vec<u8>) {
-    let inside = structure.children(index).next();
-    let envelope = inside.and_then(|child| structure.parts.get(child)?.envelope.as_deref());
+    let enclosed_root = structure.children(index).next();
+    let envelope = enclosed_root.and_then(|child| structure.parts.get(child)?.envelope.as_deref());
     out.push(b' ');
     match envelope {
         Some(envelope) => append_envelope(envelope, out),
         None => append_envelope(&Envelope::<RawText>::default(), out),
     }
     out.push(b' ');
-    append_part(structure, inside.unwrap_or(usize::MAX), depth + 1, extended, out);
+    append_part(structure, enclosed_root.unwrap_or(usize::MAX), depth + 1, extended, out);
 }
 
 /// Appends the media type, the subtype and the `body-fields` of RFC 3501.
@@ -180,11 +180,11 @@ fn append_params(params: &[Param], out: &mut Vec<u8>) {
     if params.is_empty() {
         return out.extend_from_slice(b"NIL");
     }
-    let mut before = b'(';
+    let mut separator = b'(';
     for value in params.iter().flat_map(|param| [&param.name, &param.value]) {
-        out.push(before);
+        out.push(separator);
         append_string(value, out);
-        before = b' ';
+        separator = b' ';
     }
     out.push(b')');
 }
@@ -212,11 +212,11 @@ fn append_languages(languages: &[RawText], out: &mut Vec<u8>) {
     if languages.is_empty() {
         return out.extend_from_slice(b"NIL");
     }
-    let mut before = b'(';
+    let mut separator = b'(';
     for language in languages {
-        out.push(before);
+        out.push(separator);
         append_string(language, out);
-        before = b' ';
+        separator = b' ';
     }
     out.push(b')');
 }

@@ -33,7 +33,7 @@ pub const ENVELOPE_TEXT_BYTES_MAX: usize = 128 << 10;
 pub(crate) const ENVELOPE_RESERVE_BYTES: usize = 8 << 10;
 
 /// An envelope always has space for this many addresses, unless each takes a kilobyte. Addresses beyond that may be omitted.
-pub const ADDRESSES_KEPT: usize = 100;
+pub const ADDRESSES_GUARANTEED: usize = 100;
 
 /// Bytes that the MIME fields of one structure may take, [`VALUE_OVERHEAD`] included.
 pub const MIME_TEXT_BYTES_MAX: usize = 128 << 10;
@@ -111,16 +111,16 @@ pub const QUOTED_BYTES_MAX: usize = 1 << 10;
 pub const ENCODED_WORD_BYTES_MAX: usize = 8 << 10;
 
 /// Maximum trailing whitespace buffered in a quoted-printable line. Real lines do not end in longer runs.
-pub const BLANKS_HELD_MAX: usize = 1 << 10;
+pub const TRAILING_WHITESPACE_BYTES_MAX: usize = 1 << 10;
 
 /// Bytes of a message that are decoded at a time to search it.
-pub const SEARCHED_BYTES: usize = 8 << 10;
+pub const SEARCH_CHUNK_BYTES: usize = 8 << 10;
 
 /// Longest host name in a header field that a delivery writes, in octets. Longer names are truncated.
 pub const TRACE_NAME_BYTES_MAX: usize = 255;
 
 /// Longest line that a program may write, without its CR LF (RFC 5322 2.1.1).
-pub const WRITTEN_LINE_BYTES_MAX: usize = 998;
+pub const OUTPUT_LINE_BYTES_MAX: usize = 998;
 
 /// Longest line of quoted-printable and base64 (RFC 2045 6.7, 6.8).
 pub const ENCODED_LINE_BYTES_MAX: usize = 76;
@@ -130,16 +130,16 @@ pub const ENCODED_LINE_BYTES_MAX: usize = 76;
 pub const SUBMITTED_HEADER_BYTES_MAX: usize = 512 << 10;
 
 /// Bytes of a submitted part without a transfer encoding that are buffered to decide whether it needs one.
-pub const SUBMITTED_HELD_BYTES_MAX: usize = 1 << 20;
+pub const SUBMITTED_BUFFER_BYTES_MAX: usize = 1 << 20;
 
 /// Bytes that a DSN reads from the original message to return its header.
-pub const NOTICE_HEADER_BYTES_MAX: usize = 16 << 10;
+pub const DSN_HEADER_BYTES_MAX: usize = 16 << 10;
 
 /// Largest message that a DSN returns in full, if the sender requested that. For a larger one, only the header is returned.
-pub const NOTICE_RETURNED_BYTES_MAX: usize = 128 << 10;
+pub const DSN_RETURNED_MESSAGE_BYTES_MAX: usize = 128 << 10;
 
 /// Longest reply, name or address that a DSN quotes, in bytes. Longer ones are truncated.
-pub const NOTICE_WORDS_BYTES_MAX: usize = 800;
+pub const DSN_QUOTED_TEXT_BYTES_MAX: usize = 800;
 
 /// Maximum addresses in the From fields of a submitted message.
 pub const AUTHORS_MAX: usize = 32;
@@ -151,16 +151,18 @@ const _: () = assert!(BOUNDARY_BYTES_MAX >= 70);
 const _: () = assert!(MESSAGE_ID_BYTES_MAX <= THREAD_FIELD_BYTES_MAX && MESSAGE_ID_BYTES_MAX <= FIELD_BYTES_MAX);
 const _: () = assert!(PARTS_MAX < u32::MAX as usize && NEST_MAX < PARTS_MAX);
 const _: () = assert!(REFERENCES_MAX >= 2);
-const _: () = assert!(NOTICE_WORDS_BYTES_MAX + 100 < WRITTEN_LINE_BYTES_MAX);
+const _: () = assert!(DSN_QUOTED_TEXT_BYTES_MAX + 100 < OUTPUT_LINE_BYTES_MAX);
 
 mail_model::limits_table!("mail-message":
-    WRITTEN_LINE_BYTES_MAX, ENCODED_LINE_BYTES_MAX, SUBMITTED_HEADER_BYTES_MAX, SUBMITTED_HELD_BYTES_MAX, AUTHORS_MAX,
-    FIELD_NAME_BYTES_MAX, FIELD_BYTES_MAX, BOUNDARY_BYTES_MAX, DELIMITER_BYTES_MAX, NEST_MAX, PARTS_MAX, PARAMS_MAX,
-    LANGUAGES_MAX, ENVELOPE_TEXT_BYTES_MAX, ENVELOPE_RESERVE_BYTES, ADDRESSES_KEPT, MIME_TEXT_BYTES_MAX, VALUE_OVERHEAD, TYPE_BYTES, ENCODING_BYTES,
-    MESSAGE_ID_BYTES_MAX, REFERENCES_MAX, HTML_NAME_BYTES_MAX, EDITS_BYTES_MAX, ENCODED_PIECE_BYTES_MAX,
-    FIELD_GROWTH_MAX, PREVIEW_CHARACTERS_MAX, PREVIEW_SOURCE_BYTES_MAX,
-    IN_REPLY_TO_MAX, THREAD_FIELD_BYTES_MAX, BASE_SUBJECT_BYTES_MAX, PART_BYTES_MAX, STATE_BYTES_MAX,
-    RECORD_BYTES_MAX, SEARCH_KEY_BYTES_MAX, CHARSET_LINE_BYTES_MAX, QUOTED_BYTES_MAX, ENCODED_WORD_BYTES_MAX,
-    BLANKS_HELD_MAX, SEARCHED_BYTES, TRACE_NAME_BYTES_MAX, NOTICE_HEADER_BYTES_MAX, NOTICE_RETURNED_BYTES_MAX,
-    NOTICE_WORDS_BYTES_MAX,
+    OUTPUT_LINE_BYTES_MAX as "WRITTEN_LINE_BYTES_MAX", ENCODED_LINE_BYTES_MAX, SUBMITTED_HEADER_BYTES_MAX,
+    SUBMITTED_BUFFER_BYTES_MAX as "SUBMITTED_HELD_BYTES_MAX", AUTHORS_MAX, FIELD_NAME_BYTES_MAX, FIELD_BYTES_MAX,
+    BOUNDARY_BYTES_MAX, DELIMITER_BYTES_MAX, NEST_MAX, PARTS_MAX, PARAMS_MAX, LANGUAGES_MAX, ENVELOPE_TEXT_BYTES_MAX,
+    ENVELOPE_RESERVE_BYTES, ADDRESSES_GUARANTEED as "ADDRESSES_KEPT", MIME_TEXT_BYTES_MAX, VALUE_OVERHEAD, TYPE_BYTES,
+    ENCODING_BYTES, MESSAGE_ID_BYTES_MAX, REFERENCES_MAX, HTML_NAME_BYTES_MAX, EDITS_BYTES_MAX, ENCODED_PIECE_BYTES_MAX,
+    FIELD_GROWTH_MAX, PREVIEW_CHARACTERS_MAX, PREVIEW_SOURCE_BYTES_MAX, IN_REPLY_TO_MAX, THREAD_FIELD_BYTES_MAX,
+    BASE_SUBJECT_BYTES_MAX, PART_BYTES_MAX, STATE_BYTES_MAX, RECORD_BYTES_MAX, SEARCH_KEY_BYTES_MAX,
+    CHARSET_LINE_BYTES_MAX, QUOTED_BYTES_MAX, ENCODED_WORD_BYTES_MAX,
+    TRAILING_WHITESPACE_BYTES_MAX as "BLANKS_HELD_MAX", SEARCH_CHUNK_BYTES as "SEARCHED_BYTES", TRACE_NAME_BYTES_MAX,
+    DSN_HEADER_BYTES_MAX as "NOTICE_HEADER_BYTES_MAX", DSN_RETURNED_MESSAGE_BYTES_MAX as "NOTICE_RETURNED_BYTES_MAX",
+    DSN_QUOTED_TEXT_BYTES_MAX as "NOTICE_WORDS_BYTES_MAX",
 );

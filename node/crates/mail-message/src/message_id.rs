@@ -7,20 +7,20 @@ use crate::part::RawText;
 /// Returns the id in a Message-ID field, or the first word if the field has no brackets.
 pub(crate) fn message_id(value: &[u8]) -> Option<RawText> {
     let mut first = None;
-    each_id(value, |id| {
+    for_each_id(value, |id| {
         first.get_or_insert_with(|| RawText::from(id));
     });
     first.or_else(|| {
         let word = value.trim_ascii().split(u8::is_ascii_whitespace).next()?;
-        let legal = (1..=MESSAGE_ID_BYTES_MAX).contains(&word.len()) && !word.contains(&b'<');
-        legal.then(|| RawText::from(word))
+        let is_valid = (1..=MESSAGE_ID_BYTES_MAX).contains(&word.len()) && !word.contains(&b'<');
+        is_valid.then(|| RawText::from(word))
     })
 }
 
 /// The ids in In-Reply-To. Skips the phrases that old clients put there.
 pub(crate) fn in_reply_to(value: &[u8]) -> Vec<RawText> {
     let mut ids = Ids::default();
-    each_id(value, |id| {
+    for_each_id(value, |id| {
         if ids.list.len() < IN_REPLY_TO_MAX {
             ids.push(id);
         }
@@ -31,7 +31,7 @@ pub(crate) fn in_reply_to(value: &[u8]) -> Vec<RawText> {
 /// The ids in References: the first, which identifies the thread, and the last ones, which give the position in it.
 pub(crate) fn references(value: &[u8]) -> Vec<RawText> {
     let mut ids = Ids::default();
-    each_id(value, |id| ids.push(id));
+    for_each_id(value, |id| ids.push(id));
     ids.list
 }
 
@@ -54,16 +54,16 @@ impl Ids {
     }
 }
 
-fn each_id(value: &[u8], mut each: impl FnMut(&[u8])) {
+fn for_each_id(value: &[u8], mut on_id: impl FnMut(&[u8])) {
     let mut rest = value;
     while let Some((byte, after)) = rest.split_first() {
         rest = match byte {
             b'(' => rest.get(comment_len(rest)..).unwrap_or_default(),
             b'"' => after.get(unquote(after).1..).unwrap_or_default(),
             b'<' => {
-                let (id, len) = bracketed(after);
+                let (id, len) = parse_bracketed_id(after);
                 if (1..=MESSAGE_ID_BYTES_MAX).contains(&id.len()) {
-                    each(&id);
+                    on_id(&id);
                 }
                 after.get(len..).unwrap_or_default()
             }
@@ -73,24 +73,24 @@ fn each_id(value: &[u8], mut each: impl FnMut(&[u8])) {
 }
 
 /// Parses the id after `<`, removing whitespace, comments and quotes. Also returns the consumed length, including `>`.
-fn bracketed(bytes: &[u8]) -> (Vec<u8>, usize) {
+fn parse_bracketed_id(bytes: &[u8]) -> (Vec<u8>, usize) {
     let mut id = Vec::new();
-    let mut at = 0;
-    while let Some(byte) = bytes.get(at) {
+    let mut pos = 0;
+    while let Some(byte) = bytes.get(pos) {
         match byte {
-            b'>' => return (id, at + 1),
+            b'>' => return (id, pos + 1),
             // An id that is never closed ends where the next begins.
-            b'<' => return (id, at),
+            b'<' => return (id, pos),
             b' ' | b'\t' | b'\r' | b'\n' => {}
-            b'(' => at += comment_len(bytes.get(at..).unwrap_or_default()) - 1,
+            b'(' => pos += comment_len(bytes.get(pos..).unwrap_or_default()) - 1,
             b'"' => {
-                let (inside, len) = unquote(bytes.get(at + 1..).unwrap_or_default());
+                let (inside, len) = unquote(bytes.get(pos + 1..).unwrap_or_default());
                 id.extend_from_slice(&inside);
-                at += len;
+                pos += len;
             }
             _ => id.push(*byte),
         }
-        at += 1;
+        pos += 1;
     }
     (id, bytes.len())
 }
@@ -137,13 +137,13 @@ mod tests {
     #[test]
     fn long_references_keep_first_and_last_ids() {
         let value: String = (0..100).map(|nth| format!("<{nth}@x> ")).collect();
-        let kept = ids(&references(value.as_bytes()));
-        assert_eq!(kept.len(), REFERENCES_MAX);
-        assert_eq!((kept[0].as_str(), kept[1].as_str()), ("0@x", "69@x"));
-        assert_eq!(kept[REFERENCES_MAX - 1], "99@x");
+        let retained_ids = ids(&references(value.as_bytes()));
+        assert_eq!(retained_ids.len(), REFERENCES_MAX);
+        assert_eq!((retained_ids[0].as_str(), retained_ids[1].as_str()), ("0@x", "69@x"));
+        assert_eq!(retained_ids[REFERENCES_MAX - 1], "99@x");
         let long: String = (0..60).map(|nth| format!("<{nth}{}> ", "x".repeat(900))).collect();
-        let kept = references(long.as_bytes());
-        assert!(kept.iter().map(|id| id.len()).sum::<usize>() <= THREAD_FIELD_BYTES_MAX);
-        assert!(kept[0].starts_with(b"0x"));
+        let retained_ids = references(long.as_bytes());
+        assert!(retained_ids.iter().map(|id| id.len()).sum::<usize>() <= THREAD_FIELD_BYTES_MAX);
+        assert!(retained_ids[0].starts_with(b"0x"));
     }
 }

@@ -169,7 +169,7 @@ impl<'a> Cursor<'a> {
         token
     }
 
-    fn params(&mut self, budget: &mut Budget, mut each: impl FnMut(&[u8], &[u8])) -> Vec<Param> {
+    fn params(&mut self, budget: &mut Budget, mut on_param: impl FnMut(&[u8], &[u8])) -> Vec<Param> {
         let mut params = Vec::new();
         while params.len() < PARAMS_MAX {
             self.skip_to_param();
@@ -182,7 +182,7 @@ impl<'a> Cursor<'a> {
                 continue;
             }
             let value = self.value();
-            each(name, &value);
+            on_param(name, &value);
             if !budget.charge(2, name.len() + value.len()) {
                 break;
             }
@@ -202,12 +202,12 @@ impl<'a> Cursor<'a> {
             return self.quoted();
         }
         let start = self.pos;
-        let mut last = b'=';
+        let mut previous_byte = b'=';
         while let Some(byte) = self.peek() {
-            if byte == b';' || (byte == b'(' && matches!(last, b' ' | b'\t')) {
+            if byte == b';' || (byte == b'(' && matches!(previous_byte, b' ' | b'\t')) {
                 break;
             }
-            last = byte;
+            previous_byte = byte;
             self.pos += 1;
         }
         self.bytes
@@ -235,7 +235,7 @@ fn is_separator(byte: u8) -> bool {
 pub(crate) fn comment_len(bytes: &[u8]) -> usize {
     let mut depth = 0_usize;
     let mut escaped = false;
-    for (at, byte) in bytes.iter().enumerate() {
+    for (pos, byte) in bytes.iter().enumerate() {
         match byte {
             _ if escaped => escaped = false,
             b'\\' => escaped = true,
@@ -244,7 +244,7 @@ pub(crate) fn comment_len(bytes: &[u8]) -> usize {
             _ => {}
         }
         if depth == 0 {
-            return at + 1;
+            return pos + 1;
         }
     }
     bytes.len()
@@ -254,9 +254,9 @@ pub(crate) fn comment_len(bytes: &[u8]) -> usize {
 pub(crate) fn unquote(bytes: &[u8]) -> (Vec<u8>, usize) {
     let mut value = Vec::new();
     let mut escaped = false;
-    for (at, byte) in bytes.iter().enumerate() {
+    for (pos, byte) in bytes.iter().enumerate() {
         match byte {
-            b'"' if !escaped => return (value, at + 1),
+            b'"' if !escaped => return (value, pos + 1),
             b'\\' if !escaped => escaped = true,
             _ => {
                 escaped = false;
@@ -272,7 +272,9 @@ pub(crate) fn unquote(bytes: &[u8]) -> (Vec<u8>, usize) {
 pub fn param_value(params: &[Param], name: &str) -> Option<String> {
     let mut pieces: Vec<(u32, bool, &[u8])> = params
         .iter()
-        .filter_map(|param| extended_name(&param.name, name).map(|(nth, coded)| (nth, coded, &*param.value)))
+        .filter_map(|param| {
+            extended_name(&param.name, name).map(|(piece_number, is_encoded)| (piece_number, is_encoded, &*param.value))
+        })
         .collect();
     if pieces.is_empty() {
         let plain = params
@@ -280,22 +282,22 @@ pub fn param_value(params: &[Param], name: &str) -> Option<String> {
             .find(|param| param.name.eq_ignore_ascii_case(name.as_bytes()))?;
         return Some(decode_text(&plain.value));
     }
-    pieces.sort_by_key(|(nth, _, _)| *nth);
+    pieces.sort_by_key(|(piece_number, _, _)| *piece_number);
     let mut charset: &[u8] = b"";
     let mut bytes = Vec::new();
-    for (expected, (nth, coded, value)) in pieces.into_iter().enumerate() {
+    for (expected_number, (piece_number, is_encoded, value)) in pieces.into_iter().enumerate() {
         // A gap in the numbering ends the value, since the bytes before the later pieces are missing.
-        if usize::try_from(nth) != Ok(expected) {
+        if usize::try_from(piece_number) != Ok(expected_number) {
             break;
         }
         let mut value = value;
-        if coded && expected == 0 {
+        if is_encoded && expected_number == 0 {
             let mut split = value.splitn(3, |byte| *byte == b'\'');
             if let (Some(label), Some(_language), Some(rest)) = (split.next(), split.next(), split.next()) {
                 (charset, value) = (label, rest);
             }
         }
-        if coded {
+        if is_encoded {
             percent_decode(value, &mut bytes)
         } else {
             bytes.extend_from_slice(value)
@@ -326,30 +328,30 @@ pub(crate) fn join_continuations(params: &mut Vec<Param>) {
         };
         let name = RawText(format!("{base}{star}").into_bytes());
         let is_replaced = |param: &Param| coding(param).is_some() || param.name.eq_ignore_ascii_case(&name);
-        let at = params.iter().position(is_replaced).unwrap_or(params.len());
+        let insert_index = params.iter().position(is_replaced).unwrap_or(params.len());
         params.retain(|param| !is_replaced(param));
         let value = RawText(value.into_bytes());
-        params.insert(at, Param { name, value });
+        params.insert(insert_index, Param { name, value });
     }
 }
 
 /// The number of an RFC 2231 piece of `base`, and whether it is encoded. `None` for other names and for plain `base`.
-fn extended_name(written: &[u8], base: &str) -> Option<(u32, bool)> {
-    let (head, tail) = written.split_at_checked(base.len())?;
+fn extended_name(param_name: &[u8], base: &str) -> Option<(u32, bool)> {
+    let (head, tail) = param_name.split_at_checked(base.len())?;
     let tail = tail
         .strip_prefix(b"*")
         .filter(|_| head.eq_ignore_ascii_case(base.as_bytes()))?;
     if tail.is_empty() {
         return Some((0, true));
     }
-    let (digits, coded) = match tail.strip_suffix(b"*") {
+    let (digits, is_encoded) = match tail.strip_suffix(b"*") {
         Some(digits) => (digits, true),
         None => (tail, false),
     };
     let digits = std::str::from_utf8(digits)
         .ok()
         .filter(|text| text.bytes().all(|byte| byte.is_ascii_digit()))?;
-    Some((digits.parse().ok()?, coded))
+    Some((digits.parse().ok()?, is_encoded))
 }
 
 fn percent_decode(value: &[u8], out: &mut Vec<u8>) {
@@ -379,7 +381,7 @@ mod tests {
 
     type Case<'a> = (&'a str, &'a str, &'a [(&'a str, &'a str)]);
 
-    fn read(value: &str) -> Option<(String, Vec<(String, String)>)> {
+    fn parse_content_type(value: &str) -> Option<(String, Vec<(String, String)>)> {
         let text = |raw: &[u8]| String::from_utf8_lossy(raw).into_owned();
         let read = content_type(value.as_bytes(), &mut Budget::new(100_000))?;
         let params = read
@@ -419,21 +421,21 @@ mod tests {
             ("a/b; ; =; x; y=", "a/b", &[("y", "")]),
         ];
         for (value, media, params) in cases {
-            let (found, found_params) = read(value).expect(value);
+            let (found, found_params) = parse_content_type(value).expect(value);
             assert_eq!(found, media, "{value}");
             let expected: Vec<_> = params.iter().map(|(n, v)| (n.to_string(), v.to_string())).collect();
             assert_eq!(found_params, expected, "{value}");
         }
         for value in ["", "text", "/plain", "text/", "; charset=x", "(((", "\""] {
-            assert_eq!(read(value), None, "{value}");
+            assert_eq!(parse_content_type(value), None, "{value}");
         }
     }
 
     #[test]
     fn params_over_budget_are_omitted() {
         let value = format!("text/plain; a={}; b=c", "x".repeat(500));
-        let read = content_type(value.as_bytes(), &mut Budget::new(300)).expect("type fits");
-        assert_eq!(read.params, Vec::new());
+        let parsed = content_type(value.as_bytes(), &mut Budget::new(300)).expect("type fits");
+        assert_eq!(parsed.params, Vec::new());
     }
 
     #[test]
@@ -456,8 +458,8 @@ mod tests {
 
     #[test]
     fn content_language_is_parsed_as_a_list() {
-        let read = languages(b" en, de-DE (Swiss),,fr", &mut Budget::new(1_000));
-        assert_eq!(read, [&b"en"[..], b"de-DE", b"fr"].map(RawText::from));
+        let parsed = languages(b" en, de-DE (Swiss),,fr", &mut Budget::new(1_000));
+        assert_eq!(parsed, [&b"en"[..], b"de-DE", b"fr"].map(RawText::from));
     }
 
     #[test]
@@ -465,8 +467,8 @@ mod tests {
         for value in [" \"base64\"", "(x) \" base64 \";", "base64;"] {
             assert_eq!(single_token(value.as_bytes()), b"base64", "{value}");
         }
-        let read = disposition(b" \"attachment\"; filename=\"a\"", &mut Budget::new(1_000)).unwrap();
-        assert_eq!(&*read.kind, b"attachment");
-        assert_eq!(param_value(&read.params, "filename").unwrap(), "a");
+        let parsed = disposition(b" \"attachment\"; filename=\"a\"", &mut Budget::new(1_000)).unwrap();
+        assert_eq!(&*parsed.kind, b"attachment");
+        assert_eq!(param_value(&parsed.params, "filename").unwrap(), "a");
     }
 }

@@ -15,7 +15,7 @@ use std::ops::{Deref, Range};
 use minicbor::{Decode, Encode};
 
 use crate::date::SentDate;
-use crate::limits::{ADDRESSES_KEPT, NEST_MAX, PARTS_MAX};
+use crate::limits::{ADDRESSES_GUARANTEED, NEST_MAX, PARTS_MAX};
 use crate::params::{Param, join_continuations};
 
 /// Raw header bytes: unfolded but not decoded, in any charset.
@@ -180,7 +180,7 @@ impl<T> Envelope<T> {
     #[must_use]
     pub fn has_all_addresses(&self) -> bool {
         let lists = [&self.from, &self.sender, &self.reply_to, &self.to, &self.cc, &self.bcc];
-        lists.into_iter().map(Vec::len).sum::<usize>() < ADDRESSES_KEPT
+        lists.into_iter().map(Vec::len).sum::<usize>() < ADDRESSES_GUARANTEED
     }
 }
 
@@ -257,8 +257,8 @@ impl Structure {
     /// The Date field as this version parses it, regardless of which version stored the structure.
     #[must_use]
     pub fn sent_date(&self) -> Option<SentDate> {
-        let written = self.envelope().and_then(|envelope| envelope.date.as_deref());
-        written.and_then(SentDate::parse).or(self.sent)
+        let raw_date = self.envelope().and_then(|envelope| envelope.date.as_deref());
+        raw_date.and_then(SentDate::parse).or(self.sent)
     }
 
     /// Joins and decodes the parameters of RFC 2231, as BODYSTRUCTURE shows them in IMAP4rev2 (RFC 9051 7.5.2).
@@ -298,11 +298,11 @@ impl Structure {
 
     /// Indexes of the direct children of part `index`, in order.
     pub fn children(&self, index: usize) -> impl Iterator<Item = usize> + '_ {
-        let inside = move |part: &&Part| part.parent.is_some_and(|parent| parent as usize >= index);
+        let is_descendant = move |part: &&Part| part.parent.is_some_and(|parent| parent as usize >= index);
         self.parts
             .iter()
             .skip(index.saturating_add(1))
-            .take_while(inside)
+            .take_while(is_descendant)
             .enumerate()
             .filter(move |(_, part)| part.parent == u32::try_from(index).ok())
             .map(move |(nth, _)| index + 1 + nth)
@@ -316,22 +316,22 @@ impl Structure {
         if self.parts.is_empty() || self.parts.len() > PARTS_MAX {
             return Err("the number of parts is out of bounds");
         }
-        let mut open: Vec<usize> = Vec::new();
+        let mut ancestors: Vec<usize> = Vec::new();
         let mut ends: Vec<(u64, usize)> = vec![(0, 0); self.parts.len()];
         for (index, part) in self.parts.iter().enumerate() {
-            self.check_position(index, part, &mut open, &mut ends)?;
-            open.push(index);
-            if open.len() > NEST_MAX {
+            self.check_position(index, part, &mut ancestors, &mut ends)?;
+            ancestors.push(index);
+            if ancestors.len() > NEST_MAX {
                 return Err("parts are nested too deep");
             }
         }
         for (part, (_, children)) in self.parts.iter().zip(ends) {
-            let legal = match part.kind {
+            let is_child_count_valid = match part.kind {
                 PartKind::Text | PartKind::Basic => children == 0,
                 PartKind::Message => children == 1,
                 PartKind::Multipart => children >= 1,
             };
-            if !legal {
+            if !is_child_count_valid {
                 return Err("a part has the wrong number of children for its kind");
             }
         }
@@ -343,15 +343,15 @@ impl Structure {
         &self,
         index: usize,
         part: &Part,
-        open: &mut Vec<usize>,
+        ancestors: &mut Vec<usize>,
         ends: &mut [(u64, usize)],
     ) -> Result<(), &'static str> {
         if part.header_start > part.body_start || part.body_start > part.body_end || part.body_end > self.size {
             return Err("offsets of a part are out of order");
         }
         let parent = part.parent.map(|parent| parent as usize);
-        while open.last().copied() != parent {
-            if open.pop().is_none() {
+        while ancestors.last().copied() != parent {
+            if ancestors.pop().is_none() {
                 return Err("a part is outside its parent");
             }
         }

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use crate::body_text::{BodyText, Markup};
-use crate::limits::{PREVIEW_CHARACTERS_MAX, PREVIEW_SOURCE_BYTES_MAX, SEARCHED_BYTES};
+use crate::limits::{PREVIEW_CHARACTERS_MAX, PREVIEW_SOURCE_BYTES_MAX, SEARCH_CHUNK_BYTES};
 use crate::params::param_value;
 use crate::part::{Part, PartKind, Structure};
 use crate::text_match::is_invisible;
@@ -12,12 +12,12 @@ use crate::transfer::TransferEncoding;
 /// Builds the preview from a streamed text part.
 pub struct Preview {
     body: BodyText,
-    words: Words,
+    line: PreviewLine,
 }
 
 /// The preview text, collapsed to a single line.
 #[derive(Default)]
-struct Words {
+struct PreviewLine {
     text: String,
     characters: usize,
     space_pending: bool,
@@ -29,23 +29,23 @@ impl Preview {
     #[must_use]
     pub fn new(structure: &Structure, prefix_len: u64) -> Option<(Self, Range<u64>)> {
         let mut parts = structure.parts.iter().enumerate();
-        let (index, Part { mime, .. }) = parts.find(|(_, part)| is_own_text(structure, part))?;
+        let (index, Part { mime, .. }) = parts.find(|(_, part)| is_inline_text(structure, part))?;
         let Range { start, end } = structure.body_range(index, prefix_len)?;
         let charset = param_value(&mime.params, "charset").unwrap_or_default();
         let encoding = TransferEncoding::of(mime.encoding.as_deref());
         let preview = Self {
             body: BodyText::new(encoding, charset.as_bytes(), Markup::of(mime)),
-            words: Words::default(),
+            line: PreviewLine::default(),
         };
         Some((preview, start..end.min(start + PREVIEW_SOURCE_BYTES_MAX)))
     }
 
     /// Consumes the next bytes. Returns whether the preview is complete.
     pub fn push(&mut self, bytes: &[u8]) -> bool {
-        bytes.chunks(SEARCHED_BYTES).any(|piece| {
+        bytes.chunks(SEARCH_CHUNK_BYTES).any(|piece| {
             let mut text = String::new();
             self.body.push(piece, &mut text);
-            self.words.push(&text)
+            self.line.push(&text)
         })
     }
 
@@ -54,12 +54,12 @@ impl Preview {
     pub fn finish(mut self) -> String {
         let mut text = String::new();
         self.body.finish(&mut text);
-        self.words.push(&text);
-        self.words.text
+        self.line.push(&text);
+        self.line.text
     }
 }
 
-impl Words {
+impl PreviewLine {
     /// Appends `text`. Returns whether the preview is full.
     fn push(&mut self, text: &str) -> bool {
         for letter in text.chars().filter(|letter| !is_invisible(*letter)) {
@@ -79,12 +79,12 @@ impl Words {
 }
 
 /// Whether a part is plain text or HTML that is neither attached nor inside another message.
-fn is_own_text(structure: &Structure, part: &Part) -> bool {
+fn is_inline_text(structure: &Structure, part: &Part) -> bool {
     let is_text = part.kind == PartKind::Text
         && (part.mime.subtype.eq_ignore_ascii_case(b"plain") || part.mime.subtype.eq_ignore_ascii_case(b"html"));
-    let mut upwards = std::iter::successors(Some(part), |part| structure.parts.get(part.parent? as usize));
+    let mut ancestors = std::iter::successors(Some(part), |part| structure.parts.get(part.parent? as usize));
     is_text
-        && !upwards.any(|part| {
+        && !ancestors.any(|part| {
             let disposition = part.mime.disposition.as_ref();
             part.kind == PartKind::Message
                 || disposition.is_some_and(|value| value.kind.eq_ignore_ascii_case(b"attachment"))

@@ -37,10 +37,10 @@ pub struct StructureReader {
     last_had_text: bool,
     in_header: bool,
     part_limit_reached: bool,
-    opens_global: bool,
+    parses_global_messages: bool,
     scan: FieldScan,
     draft: HeaderDraft,
-    open: Vec<OpenPart>,
+    open_parts: Vec<OpenPart>,
     parts: Vec<Part>,
     metadata: Option<Box<MessageMetadata>>,
     budgets: Budgets,
@@ -73,7 +73,7 @@ struct OpenPart {
 /// A position at which parts end.
 #[derive(Clone, Copy)]
 struct PartEnd {
-    at: u64,
+    offset: u64,
     /// The number of line endings before `offset`.
     lines: u64,
     /// An unterminated line directly precedes `offset`.
@@ -110,10 +110,10 @@ impl StructureReader {
             last_had_text: false,
             in_header: true,
             part_limit_reached: false,
-            opens_global: false,
+            parses_global_messages: false,
             scan: FieldScan::default(),
             draft: HeaderDraft::default(),
-            open: Vec::new(),
+            open_parts: Vec::new(),
             parts: Vec::new(),
             metadata: None,
             budgets,
@@ -127,7 +127,7 @@ impl StructureReader {
     #[must_use]
     pub fn with_global_messages() -> Self {
         Self {
-            opens_global: true,
+            parses_global_messages: true,
             ..Self::new()
         }
     }
@@ -137,8 +137,8 @@ impl StructureReader {
         let mut rest = chunk;
         while !rest.is_empty() {
             let end = memchr::memchr(b'\n', rest);
-            let (piece, later) = rest.split_at(end.unwrap_or(rest.len()));
-            rest = later;
+            let (piece, remainder) = rest.split_at(end.unwrap_or(rest.len()));
+            rest = remainder;
             if !piece.is_empty() {
                 self.push_piece(piece);
             }
@@ -156,21 +156,21 @@ impl StructureReader {
         if let Some(delimiter) = self.delimiter() {
             self.handle_delimiter(&delimiter, self.lines);
         }
-        let cut = PartEnd {
-            at: self.offset,
+        let part_end = PartEnd {
+            offset: self.offset,
             lines: self.lines,
             // A delimiter also counts as a line of the enclosing parts.
             has_partial_line: self.line.bytes > 0,
             lines_before_line: self.lines,
         };
-        self.close_down_to(0, cut);
-        let facts = self.metadata.map(|facts| *facts).unwrap_or_default();
+        self.close_down_to(0, part_end);
+        let metadata = self.metadata.map(|metadata| *metadata).unwrap_or_default();
         Structure {
             size: self.offset,
             parts: self.parts,
-            thread: facts.thread,
-            sent: facts.sent,
-            base_subject: facts.base_subject,
+            thread: metadata.thread,
+            sent: metadata.sent,
+            base_subject: metadata.base_subject,
         }
     }
 
@@ -183,23 +183,26 @@ impl StructureReader {
     #[must_use]
     pub fn state_bytes(&self) -> usize {
         let open: usize = self
-            .open
+            .open_parts
             .iter()
             .map(|open| open.boundary.as_ref().map_or(0, Vec::capacity))
             .sum();
         let ids = |list: &[RawText]| list.iter().map(|id| id.len() + VALUE_OVERHEAD).sum::<usize>();
         let pending = self.metadata.as_ref();
-        let facts = pending.map_or(0, |facts| {
-            let message_id = facts.thread.message_id.as_ref().map_or(0, |id| id.len());
-            message_id + ids(&facts.thread.in_reply_to) + ids(&facts.thread.references) + facts.base_subject.len()
+        let metadata_bytes = pending.map_or(0, |metadata_bytes| {
+            let message_id = metadata_bytes.thread.message_id.as_ref().map_or(0, |id| id.len());
+            message_id
+                + ids(&metadata_bytes.thread.in_reply_to)
+                + ids(&metadata_bytes.thread.references)
+                + metadata_bytes.base_subject.len()
         });
         self.parts.capacity() * size_of::<Part>()
             + self.parts.len() * DEFAULT_TYPE_BYTES
             + self.budgets.mime.spent()
             + self.budgets.envelopes.spent()
-            + self.open.capacity() * size_of::<OpenPart>()
+            + self.open_parts.capacity() * size_of::<OpenPart>()
             + open
-            + facts
+            + metadata_bytes
             + self.scan.state_bytes()
             + self.line.head.capacity()
     }
@@ -213,9 +216,9 @@ impl StructureReader {
         }
         if line.may_delimit {
             let available = DELIMITER_BYTES_MAX.saturating_sub(line.head.len());
-            let (head, behind) = piece.split_at(available.min(piece.len()));
+            let (head, tail) = piece.split_at(available.min(piece.len()));
             line.head.extend_from_slice(head);
-            line.has_trailing_text |= behind.iter().any(|byte| !byte.is_ascii_whitespace());
+            line.has_trailing_text |= tail.iter().any(|byte| !byte.is_ascii_whitespace());
         }
         line.bytes += piece.len() as u64;
         line.ends_in_cr = piece.last() == Some(&b'\r');
@@ -238,14 +241,14 @@ impl StructureReader {
         let end_bytes = 1 + u64::from(self.line.ends_in_cr);
         let has_text = self.line.bytes > u64::from(self.line.ends_in_cr);
         let delimiter = self.delimiter();
-        let delimits = delimiter.is_some_and(|delimiter| self.handle_delimiter(&delimiter, lines_before));
-        if !delimits && self.in_header {
+        let is_delimiter = delimiter.is_some_and(|delimiter| self.handle_delimiter(&delimiter, lines_before));
+        if !is_delimiter && self.in_header {
             if has_text {
                 self.scan.line_end(self.line.ends_in_cr);
             } else {
                 let (at, lines) = (self.offset, self.lines);
                 self.end_header(PartEnd {
-                    at,
+                    offset: at,
                     lines,
                     has_partial_line: false,
                     lines_before_line: lines,
@@ -269,7 +272,7 @@ impl StructureReader {
             return None;
         }
         let text = self.line.head.strip_prefix(b"--")?;
-        self.open.iter().enumerate().rev().find_map(|(level, open)| {
+        self.open_parts.iter().enumerate().rev().find_map(|(level, open)| {
             let rest = text.strip_prefix(open.boundary.as_deref()?)?;
             let is_last = rest.starts_with(b"--");
             let rest = if is_last { rest.get(2..)? } else { rest };
@@ -283,14 +286,14 @@ impl StructureReader {
             self.part_limit_reached = true;
             return false;
         }
-        let cut = PartEnd {
-            at: self.line.start.saturating_sub(self.last_end_bytes),
+        let part_end = PartEnd {
+            offset: self.line.start.saturating_sub(self.last_end_bytes),
             lines: lines_before.saturating_sub(u64::from(self.last_end_bytes > 0)),
             has_partial_line: self.last_had_text,
             lines_before_line: lines_before,
         };
-        self.close_down_to(delimiter.level + 1, cut);
-        let Some(open) = self.open.last_mut() else {
+        self.close_down_to(delimiter.level + 1, part_end);
+        let Some(open) = self.open_parts.last_mut() else {
             return true;
         };
         if delimiter.is_last {
@@ -316,7 +319,7 @@ impl StructureReader {
             header_start,
             ..Part::default()
         });
-        self.open.push(OpenPart {
+        self.open_parts.push(OpenPart {
             part,
             boundary: None,
             lines_before: 0,
@@ -326,31 +329,31 @@ impl StructureReader {
     }
 
     /// Ends the header of the innermost part at `part_end`, and begins its body.
-    fn end_header(&mut self, cut: PartEnd) {
+    fn end_header(&mut self, part_end: PartEnd) {
         let field = self.scan.end();
         self.add_field(field);
         self.in_header = false;
         let draft = std::mem::take(&mut self.draft);
-        let can_nest = self.open.len() < NEST_MAX && self.parts.len() < PARTS_MAX;
-        let Some(open) = self.open.last_mut() else {
+        let can_nest = self.open_parts.len() < NEST_MAX && self.parts.len() < PARTS_MAX;
+        let Some(open) = self.open_parts.last_mut() else {
             return;
         };
         let Some(part) = self.parts.get_mut(open.part) else {
             return;
         };
-        let parsed = draft.finish(open.in_digest, can_nest, self.opens_global);
-        part.body_start = cut.at.max(part.header_start);
-        open.lines_before = if part.body_start > cut.at {
-            cut.lines_before_line
+        let parsed = draft.finish(open.in_digest, can_nest, self.parses_global_messages);
+        part.body_start = part_end.offset.max(part.header_start);
+        open.lines_before = if part.body_start > part_end.offset {
+            part_end.lines_before_line
         } else {
-            cut.lines
+            part_end.lines
         };
         open.boundary = parsed.boundary;
         part.kind = parsed.kind;
         part.mime = parsed.mime;
         part.envelope = parsed.envelope;
-        if parsed.facts.is_some() {
-            self.metadata = parsed.facts;
+        if parsed.metadata.is_some() {
+            self.metadata = parsed.metadata;
         }
         if part.kind == PartKind::Message {
             open.has_parts = true;
@@ -360,30 +363,30 @@ impl StructureReader {
     }
 
     /// Ends all parts except the `level` outermost ones at `part_end`, or at the end of their headers if that is later.
-    fn close_down_to(&mut self, level: usize, cut: PartEnd) {
+    fn close_down_to(&mut self, level: usize, part_end: PartEnd) {
         // Ending the header of a message/rfc822 part opens another header. The depth limit bounds this loop.
-        while self.in_header && self.open.len() > level {
-            self.end_header(cut);
+        while self.in_header && self.open_parts.len() > level {
+            self.end_header(part_end);
         }
-        let mut cut = cut;
-        while self.open.len() > level {
-            let Some(open) = self.open.pop() else {
+        let mut part_end = part_end;
+        while self.open_parts.len() > level {
+            let Some(open) = self.open_parts.pop() else {
                 return;
             };
             let Some(part) = self.parts.get_mut(open.part) else {
                 continue;
             };
-            if part.body_start > cut.at {
-                cut = PartEnd {
-                    at: part.body_start,
+            if part.body_start > part_end.offset {
+                part_end = PartEnd {
+                    offset: part.body_start,
                     lines: open.lines_before,
                     has_partial_line: false,
-                    ..cut
+                    ..part_end
                 };
             }
-            part.body_end = cut.at;
-            let has_rest = cut.has_partial_line && cut.at > part.body_start;
-            part.body_lines = cut.lines.saturating_sub(open.lines_before) + u64::from(has_rest);
+            part.body_end = part_end.offset;
+            let has_unterminated_line = part_end.has_partial_line && part_end.offset > part.body_start;
+            part.body_lines = part_end.lines.saturating_sub(open.lines_before) + u64::from(has_unterminated_line);
             if part.kind == PartKind::Multipart && !open.has_parts {
                 part.kind = PartKind::Text;
                 set_default_type(&mut part.mime);

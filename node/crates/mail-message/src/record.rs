@@ -82,7 +82,7 @@ impl StructureRow {
     /// encoding, so they are not evidence of that.
     #[must_use]
     pub fn may_lack_encoding(&self) -> bool {
-        let lacks = |Part { kind, mime, .. }: &Part| {
+        let lacks_encoding = |Part { kind, mime, .. }: &Part| {
             *kind == PartKind::Basic
                 && mime.encoding.is_none()
                 && !mime.media_type.eq_ignore_ascii_case(b"message")
@@ -91,7 +91,7 @@ impl StructureRow {
         let is_encrypted = |part: &Part| part.mime.subtype.eq_ignore_ascii_case(b"encrypted");
         let parts = &self.structure.parts;
         self.parser_version < QUOTED_ENCODINGS_SINCE_VERSION
-            && parts.iter().any(lacks)
+            && parts.iter().any(lacks_encoding)
             && !parts.iter().any(is_encrypted)
     }
 
@@ -159,8 +159,8 @@ impl StructureRow {
 fn with_version(fields: impl Encode<()>) -> Vec<u8> {
     let mut bytes = vec![FORMAT_VERSION];
     // Writing to a Vec does not fail, and no field here has an encoder that does.
-    let written = minicbor::encode(fields, &mut bytes);
-    assert!(written.is_ok(), "{written:?}");
+    let encode_result = minicbor::encode(fields, &mut bytes);
+    assert!(encode_result.is_ok(), "{encode_result:?}");
     bytes
 }
 

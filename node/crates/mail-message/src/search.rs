@@ -17,7 +17,7 @@ use crate::budget::Budget;
 use crate::encoded_word::decode_text;
 use crate::field_scan::ScannedField;
 use crate::header_text::HeaderLines;
-use crate::limits::{MIME_TEXT_BYTES_MAX, SEARCHED_BYTES};
+use crate::limits::{MIME_TEXT_BYTES_MAX, SEARCH_CHUNK_BYTES};
 use crate::params::{content_type, disposition, param_value, single_token};
 use crate::part::{Part, PartKind, Structure};
 use crate::text_match::TextMatch;
@@ -104,7 +104,7 @@ impl TextSearch {
 
     /// Consumes the next bytes of the message, prefix first. Returns true once all keys are found and no more input is needed.
     pub fn push(&mut self, chunk: &[u8]) -> bool {
-        for piece in chunk.chunks(SEARCHED_BYTES) {
+        for piece in chunk.chunks(SEARCH_CHUNK_BYTES) {
             if self.is_complete() {
                 return true;
             }
@@ -138,13 +138,13 @@ impl TextSearch {
                 rest = self.advance(rest, gap).1;
                 continue;
             }
-            let left = self
+            let segment_bytes_left = self
                 .current
                 .as_ref()
                 .map_or(0, |current| current.end.saturating_sub(self.offset));
-            let (now, later) = self.advance(rest, left);
-            rest = later;
-            self.read(now);
+            let (head, tail) = self.advance(rest, segment_bytes_left);
+            rest = tail;
+            self.read(head);
         }
     }
 
@@ -260,9 +260,9 @@ fn match_field(keys: &mut [(SearchScope, TextMatch)], is_message_header: bool, f
     ] {
         match_text(keys, is_message_header || is_mime_field, text);
     }
-    if let Some(shown) = visible_mime_value(&name, &field.value) {
+    if let Some(visible_text) = visible_mime_value(&name, &field.value) {
         keys.iter_mut().for_each(|(_, key)| key.restart());
-        match_text(keys, is_message_header, &shown);
+        match_text(keys, is_message_header, &visible_text);
     }
 }
 
@@ -310,13 +310,13 @@ mod tests {
         Content-Disposition: attachment; filename*=UTF-8''B%C3%BCcher.png\r\n\r\nfive\r\n--b\r\n\
         Content-Type: message/rfc822\r\n\r\nSubject: six\r\n\r\nseven\r\n--b--\r\nepilogue\r\n";
 
-    fn search(keys: &[(SearchScope, &str)], prefix: &str, cut: usize) -> Vec<bool> {
+    fn search(keys: &[(SearchScope, &str)], prefix: &str, chunk_size: usize) -> Vec<bool> {
         let mut reader = StructureReader::new();
         reader.push(MESSAGE.as_bytes());
         let structure = reader.finish();
         let mut search = TextSearch::new(&structure, prefix.len() as u64, keys);
         let message = [prefix.as_bytes(), MESSAGE.as_bytes()].concat();
-        for chunk in message.chunks(cut) {
+        for chunk in message.chunks(chunk_size) {
             if search.push(chunk) {
                 break;
             }
@@ -350,8 +350,12 @@ mod tests {
         ];
         let keys: Vec<_> = cases.iter().map(|(scope, key, _)| (*scope, *key)).collect();
         let expected: Vec<_> = cases.iter().map(|(.., found)| *found).collect();
-        for cut in [1, 2, 3, 7, 64, 10_000] {
-            assert_eq!(search(&keys, "Received: trace\r\n", cut), expected, "pieces of {cut}");
+        for chunk_size in [1, 2, 3, 7, 64, 10_000] {
+            assert_eq!(
+                search(&keys, "Received: trace\r\n", chunk_size),
+                expected,
+                "pieces of {chunk_size}"
+            );
         }
     }
 
@@ -365,7 +369,7 @@ mod tests {
     #[test]
     fn search_matches_the_displayed_text() {
         let long = format!("x{}Ende", "ü".repeat(5_000));
-        for (kind, body, read, unread) in [
+        for (kind, body, visible_text, hidden_text) in [
             (
                 "html",
                 "<table><td>Ihre\r\n  <b>Sen</b>dung</td>",
@@ -411,13 +415,20 @@ mod tests {
             let mut structure = reader.finish();
             // Simulate a structure stored by an older parser.
             structure.parts[0].mime.encoding = None;
-            for cut in [1, 3, usize::MAX] {
-                let mut search =
-                    TextSearch::new(&structure, 0, &[(SearchScope::Body, read), (SearchScope::Body, unread)]);
-                for chunk in message.as_bytes().chunks(cut) {
+            for chunk_size in [1, 3, usize::MAX] {
+                let mut search = TextSearch::new(
+                    &structure,
+                    0,
+                    &[(SearchScope::Body, visible_text), (SearchScope::Body, hidden_text)],
+                );
+                for chunk in message.as_bytes().chunks(chunk_size) {
                     search.push(chunk);
                 }
-                assert_eq!(search.finish(), [true, false], "{read} in pieces of {cut}");
+                assert_eq!(
+                    search.finish(),
+                    [true, false],
+                    "{visible_text} in pieces of {chunk_size}"
+                );
             }
         }
     }

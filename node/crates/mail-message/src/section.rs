@@ -58,19 +58,19 @@ impl Structure {
     /// Locates the bytes of `section` in prefix and body. Returns `None` if the message has no such part.
     #[must_use]
     pub fn section(&self, section: &Section, prefix_len: u64) -> Option<SectionBytes> {
-        let at = self.part_at(&section.path)?;
+        let part_index = self.part_at(&section.path)?;
         if section.text == SectionText::Mime {
             // RFC 3501: MIME needs a part number.
-            let part = at.filter(|_| !section.path.is_empty())?;
+            let part = part_index.filter(|_| !section.path.is_empty())?;
             return self.header_range(part, prefix_len).map(SectionBytes::Range);
         }
         if section.text == SectionText::Whole {
-            return match at {
+            return match part_index {
                 None => Some(SectionBytes::Range(0..self.total_size(prefix_len))),
                 Some(part) => self.body_range(part, prefix_len).map(SectionBytes::Range),
             };
         }
-        let root = match at {
+        let root = match part_index {
             None => 0,
             Some(part) => self.nested_message(part)?,
         };
@@ -80,7 +80,7 @@ impl Structure {
             SectionText::HeaderFieldsNot(names) => Some(SectionBytes::filtered(header, names, true)),
             SectionText::Text => {
                 // The rest of the message, including anything after its last part.
-                let end = match at {
+                let end = match part_index {
                     None => self.total_size(prefix_len),
                     Some(_) => self.body_range(root, prefix_len)?.end,
                 };
@@ -96,15 +96,15 @@ impl Structure {
         let Some((first, rest)) = path.split_first() else {
             return Some(None);
         };
-        let mut at = self.part_of_message(0, *first)?;
+        let mut part_index = self.part_of_message(0, *first)?;
         for number in rest {
-            at = match self.parts.get(at)?.kind {
-                PartKind::Multipart => self.nth_child(at, *number)?,
-                PartKind::Message => self.part_of_message(self.nested_message(at)?, *number)?,
+            part_index = match self.parts.get(part_index)?.kind {
+                PartKind::Multipart => self.nth_child(part_index, *number)?,
+                PartKind::Message => self.part_of_message(self.nested_message(part_index)?, *number)?,
                 PartKind::Text | PartKind::Basic => return None,
             };
         }
-        Some(Some(at))
+        Some(Some(part_index))
     }
 
     /// Returns part `number` of the message whose root is `root`. For a non-multipart message, part 1 is the message itself.

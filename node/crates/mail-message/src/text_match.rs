@@ -17,12 +17,12 @@ pub fn fold(text: &str) -> String {
     out
 }
 
-fn fold_into(text: &str, is_after_blank: &mut bool, out: &mut String) {
+fn fold_into(text: &str, is_after_space: &mut bool, out: &mut String) {
     for letter in text.chars() {
-        let is_blank = letter.is_whitespace();
+        let is_space = letter.is_whitespace();
         match letter {
-            _ if is_blank && *is_after_blank => {}
-            _ if is_blank => out.push(' '),
+            _ if is_space && *is_after_space => {}
+            _ if is_space => out.push(' '),
             '\0'..='\x7f' => out.push(letter.to_ascii_lowercase()),
             _ if is_invisible(letter) => continue,
             '\u{2010}' | '\u{2011}' => out.push('-'),
@@ -34,7 +34,7 @@ fn fold_into(text: &str, is_after_blank: &mut bool, out: &mut String) {
                 }
             }
         }
-        *is_after_blank = is_blank;
+        *is_after_space = is_space;
     }
 }
 
@@ -113,8 +113,8 @@ impl TextMatch {
 fn borders(key: &[u8]) -> Vec<usize> {
     let mut borders = Vec::with_capacity(key.len());
     let mut border = 0;
-    for (at, byte) in key.iter().enumerate() {
-        if at > 0 {
+    for (index, byte) in key.iter().enumerate() {
+        if index > 0 {
             while border > 0 && key.get(border) != Some(byte) {
                 border = borders.get(border - 1).copied().unwrap_or(0);
             }

@@ -1,7 +1,7 @@
 //! Streaming decoders for transfer encodings (RFC 2045 6.7, 6.8). Malformed input is decoded as far as possible: base64 skips
 //! bytes outside its alphabet, and quoted-printable keeps an equals sign that starts no valid escape.
 
-use crate::limits::BLANKS_HELD_MAX;
+use crate::limits::TRAILING_WHITESPACE_BYTES_MAX;
 use crate::params::hex_digit;
 
 /// The transfer encoding of a body.
@@ -20,8 +20,8 @@ pub enum TransferEncoding {
 impl TransferEncoding {
     /// Parses the value of a Content-Transfer-Encoding.
     #[must_use]
-    pub fn of(written: Option<&[u8]>) -> Self {
-        match written {
+    pub fn of(header_value: Option<&[u8]>) -> Self {
+        match header_value {
             Some(name) if name.eq_ignore_ascii_case(b"base64") => Self::Base64,
             Some(name) if name.eq_ignore_ascii_case(b"quoted-printable") => Self::QuotedPrintable,
             _ => Self::Identity,
@@ -56,23 +56,23 @@ impl TransferReader {
     pub fn push(&mut self, bytes: &[u8], out: &mut Vec<u8>) {
         match self.encoding {
             TransferEncoding::Identity => out.extend_from_slice(bytes),
-            TransferEncoding::Base64 => bytes.iter().for_each(|byte| self.base64(*byte, out)),
-            TransferEncoding::QuotedPrintable => bytes.iter().for_each(|byte| self.quoted(*byte, true, out)),
-            TransferEncoding::QuotedWord => bytes.iter().for_each(|byte| self.quoted(*byte, false, out)),
+            TransferEncoding::Base64 => bytes.iter().for_each(|byte| self.push_base64(*byte, out)),
+            TransferEncoding::QuotedPrintable => bytes.iter().for_each(|byte| self.push_quoted(*byte, true, out)),
+            TransferEncoding::QuotedWord => bytes.iter().for_each(|byte| self.push_quoted(*byte, false, out)),
         }
     }
 
     /// Flushes the remaining output.
     pub fn finish(self, out: &mut Vec<u8>) {
         // At the end of the input, whitespace is the sender's padding, and a lone equals sign is a soft line break.
-        let word = self.encoding == TransferEncoding::QuotedWord;
+        let is_quoted_word = self.encoding == TransferEncoding::QuotedWord;
         let is_escape = self.pending.len() > 1 && self.pending.first() == Some(&b'=');
-        if word || is_escape {
+        if is_quoted_word || is_escape {
             out.extend_from_slice(&self.pending);
         }
     }
 
-    fn base64(&mut self, byte: u8, out: &mut Vec<u8>) {
+    fn push_base64(&mut self, byte: u8, out: &mut Vec<u8>) {
         let value = match byte {
             b'A'..=b'Z' => byte - b'A',
             b'a'..=b'z' => byte - b'a' + 26,
@@ -95,9 +95,9 @@ impl TransferReader {
         }
     }
 
-    fn quoted(&mut self, byte: u8, has_lines: bool, out: &mut Vec<u8>) {
+    fn push_quoted(&mut self, byte: u8, has_lines: bool, out: &mut Vec<u8>) {
         if self.pending.first() == Some(&b'=') {
-            return self.escaped(byte, has_lines, out);
+            return self.push_escape_byte(byte, has_lines, out);
         }
         match byte {
             b'\n' if has_lines => {
@@ -105,7 +105,9 @@ impl TransferReader {
                 self.pending.clear();
                 out.extend_from_slice(if had_cr { b"\r\n" } else { b"\n" });
             }
-            b' ' | b'\t' | b'\r' if has_lines && self.pending.len() < BLANKS_HELD_MAX => self.pending.push(byte),
+            b' ' | b'\t' | b'\r' if has_lines && self.pending.len() < TRAILING_WHITESPACE_BYTES_MAX => {
+                self.pending.push(byte)
+            }
             _ => {
                 out.append(&mut self.pending);
                 if byte == b'=' {
@@ -118,12 +120,12 @@ impl TransferReader {
     }
 
     /// Handles a byte within an escape that began with `=`.
-    fn escaped(&mut self, byte: u8, has_lines: bool, out: &mut Vec<u8>) {
+    fn push_escape_byte(&mut self, byte: u8, has_lines: bool, out: &mut Vec<u8>) {
         let second = self.pending.get(1).copied();
         match (second, byte) {
             (None | Some(b' ' | b'\t' | b'\r'), b'\n') if has_lines => self.pending.clear(),
             (None | Some(b' ' | b'\t' | b'\r'), b' ' | b'\t' | b'\r')
-                if has_lines && self.pending.len() < BLANKS_HELD_MAX =>
+                if has_lines && self.pending.len() < TRAILING_WHITESPACE_BYTES_MAX =>
             {
                 self.pending.push(byte);
             }
@@ -135,7 +137,7 @@ impl TransferReader {
             }
             _ => {
                 out.append(&mut self.pending);
-                self.quoted(byte, has_lines, out);
+                self.push_quoted(byte, has_lines, out);
             }
         }
     }
@@ -145,10 +147,10 @@ impl TransferReader {
 mod tests {
     use super::*;
 
-    fn decode(encoding: TransferEncoding, bytes: &[u8], cut: usize) -> Vec<u8> {
+    fn decode(encoding: TransferEncoding, bytes: &[u8], chunk_size: usize) -> Vec<u8> {
         let mut out = Vec::new();
         let mut reader = TransferReader::new(encoding);
-        bytes.chunks(cut).for_each(|chunk| reader.push(chunk, &mut out));
+        bytes.chunks(chunk_size).for_each(|chunk| reader.push(chunk, &mut out));
         reader.finish(&mut out);
         out
     }
@@ -172,13 +174,13 @@ mod tests {
             (QuotedPrintable, b"a  b", b"a  b"),
             (QuotedPrintable, b"\x00\xff", b"\x00\xff"),
         ];
-        for (encoding, coded, plain) in cases {
-            for cut in [1, 2, 3, 1_000] {
-                let found = decode(encoding, coded, cut);
+        for (encoding, encoded, plain) in cases {
+            for chunk_size in [1, 2, 3, 1_000] {
+                let decoded = decode(encoding, encoded, chunk_size);
                 assert_eq!(
-                    found.escape_ascii().to_string(),
+                    decoded.escape_ascii().to_string(),
                     plain.escape_ascii().to_string(),
-                    "{cut}"
+                    "{chunk_size}"
                 );
             }
         }
@@ -190,7 +192,7 @@ mod tests {
         let mut out = Vec::new();
         for _ in 0..100 {
             reader.push(&[b' '; 1_000], &mut out);
-            assert!(reader.pending.len() <= BLANKS_HELD_MAX);
+            assert!(reader.pending.len() <= TRAILING_WHITESPACE_BYTES_MAX);
         }
     }
 }

@@ -61,11 +61,11 @@ pub fn typed_address(address: &str) -> (&'static str, String) {
     if address.is_ascii() {
         return ("rfc822", address.to_owned());
     }
-    let written = |letter: char| match letter.is_ascii_graphic() && !matches!(letter, '+' | '=' | '\\') {
+    let encode_char = |letter: char| match letter.is_ascii_graphic() && !matches!(letter, '+' | '=' | '\\') {
         true => letter.to_string(),
         false => format!("\\x{{{:X}}}", u32::from(letter)),
     };
-    ("utf-8", address.chars().map(written).collect())
+    ("utf-8", address.chars().map(encode_char).collect())
 }
 
 /// The address in a [`RecipientDsn::original`], in human-readable form. `None` if it is not a mail address.
@@ -123,14 +123,14 @@ mod tests {
             assert_eq!(format!("{kind};{text}"), original);
             assert_eq!(original_address(original).as_deref(), Some(address));
         }
-        for odd in [
+        for invalid in [
             "ann@a.org",
             "x400;c=de",
             r"utf-8;\x{D}",
             r"utf-8;\x{110000}",
             r"utf-8;\x{F6",
         ] {
-            assert_eq!(original_address(odd), None, "{odd}");
+            assert_eq!(original_address(invalid), None, "{invalid}");
         }
     }
 }

@@ -33,8 +33,8 @@ impl Mailbox {
     /// no control characters or line separators.
     #[must_use]
     pub fn new(local: String, host: Host) -> Option<Self> {
-        let breaks = |c: char| c.is_control() || matches!(c, '\u{2028}' | '\u{2029}');
-        let is_legal = (1..=LOCAL_BYTES_MAX).contains(&local.len()) && !local.contains(breaks);
+        let breaks_line = |c: char| c.is_control() || matches!(c, '\u{2028}' | '\u{2029}');
+        let is_legal = (1..=LOCAL_BYTES_MAX).contains(&local.len()) && !local.contains(breaks_line);
         is_legal.then_some(Self { local, host })
     }
 

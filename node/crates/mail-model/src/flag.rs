@@ -28,7 +28,7 @@ impl SystemFlags {
     /// `\Draft`
     pub const DRAFT: Self = Self(1 << 4);
     /// Each flag with its name on the wire, in the order in which they are listed.
-    pub const NAMED: [(Self, &'static str); 5] = [
+    pub const WIRE_NAMES: [(Self, &'static str); 5] = [
         (Self::ANSWERED, "\\Answered"),
         (Self::FLAGGED, "\\Flagged"),
         (Self::DELETED, "\\Deleted"),
@@ -39,14 +39,18 @@ impl SystemFlags {
     /// Looks up a flag by a name such as `\Seen`, ignoring case.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
-        let named = Self::NAMED.iter().find(|(_, known)| known.eq_ignore_ascii_case(name));
-        named.map(|(flag, _)| *flag)
+        let entry = Self::WIRE_NAMES
+            .iter()
+            .find(|(_, known)| known.eq_ignore_ascii_case(name));
+        entry.map(|(flag, _)| *flag)
     }
 
     /// The names of the flags in the set.
     pub fn names(self) -> impl Iterator<Item = &'static str> {
-        let held = Self::NAMED.into_iter().filter(move |(flag, _)| self.contains(*flag));
-        held.map(|(_, name)| name)
+        let contained_flags = Self::WIRE_NAMES
+            .into_iter()
+            .filter(move |(flag, _)| self.contains(*flag));
+        contained_flags.map(|(_, name)| name)
     }
 
     /// Whether every flag of `other` is in the set.

@@ -126,8 +126,8 @@ impl fmt::Display for BlobId {
 const DASHES: [usize; 4] = [4, 6, 8, 10];
 
 fn write_dashed(bytes: &[u8; 16], f: &mut fmt::Formatter<'_>) -> fmt::Result {
-    for (at, byte) in bytes.iter().enumerate() {
-        if DASHES.contains(&at) {
+    for (index, byte) in bytes.iter().enumerate() {
+        if DASHES.contains(&index) {
             f.write_str("-")?;
         }
         write!(f, "{byte:02x}")?;
@@ -141,16 +141,16 @@ fn read_dashed(text: &str) -> Option<[u8; 16]> {
         return None;
     }
     let mut bytes = [0; 16];
-    let mut at = 0;
+    let mut text_offset = 0;
     for (position, byte) in bytes.iter_mut().enumerate() {
         if DASHES.contains(&position) {
-            if text[at] != b'-' {
+            if text[text_offset] != b'-' {
                 return None;
             }
-            at += 1;
+            text_offset += 1;
         }
-        *byte = hex_digit(text[at])? << 4 | hex_digit(text[at + 1])?;
-        at += 2;
+        *byte = hex_digit(text[text_offset])? << 4 | hex_digit(text[text_offset + 1])?;
+        text_offset += 2;
     }
     Some(bytes)
 }

@@ -21,64 +21,64 @@ pub struct Level(#[n(0)] pub u32);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LevelInfo {
     /// The first release that supports it.
-    pub program: &'static str,
+    pub release: &'static str,
     /// What it changes, for the administrator who decides to activate it. Completes the sentence "it brings ...".
-    pub brings: &'static str,
+    pub summary: &'static str,
 }
 
 /// All levels, indexed by number.
 const LEVELS: &[LevelInfo] = &[
     LevelInfo {
-        program: "0.1.0",
-        brings: "the original behaviour of a cluster",
+        release: "0.1.0",
+        summary: "the original behaviour of a cluster",
     },
     LevelInfo {
-        program: "0.2.0",
-        brings: "no visible change: later levels build on it",
+        release: "0.2.0",
+        summary: "no visible change: later levels build on it",
     },
     LevelInfo {
-        program: "0.3.0",
-        brings: "holdfast shelf drain --accept-risk, which may move replicas to shelves where they are less safe",
+        release: "0.3.0",
+        summary: "holdfast shelf drain --accept-risk, which may move replicas to shelves where they are less safe",
     },
     LevelInfo {
-        program: "0.4.0",
-        brings: "user-chosen special folders, deleting in full mailboxes, limits for each account, a time zone, \
+        release: "0.4.0",
+        summary: "user-chosen special folders, deleting in full mailboxes, limits for each account, a time zone, \
                  send-as rights, and downgraded UTF-8 headers for older mail clients",
     },
     LevelInfo {
-        program: "0.5.0",
-        brings: "adding and removing nodes, shelves, replicas and groups, holdfast rebalance, cheaper replication, \
+        release: "0.5.0",
+        summary: "adding and removing nodes, shelves, replicas and groups, holdfast rebalance, cheaper replication, \
                  space for sent mail in full mailboxes, and limits on what deleted mail leaves behind",
     },
     LevelInfo {
-        program: "0.6.0",
-        brings: "node keys that are stored in the directory and renewed automatically, and TLS sessions that resume at any node",
+        release: "0.6.0",
+        summary: "node keys that are stored in the directory and renewed automatically, and TLS sessions that resume at any node",
     },
     LevelInfo {
-        program: "0.7.0",
-        brings: "a DNS zone and floating addresses, certificates that the cluster orders and renews by ACME, \
+        release: "0.7.0",
+        summary: "a DNS zone and floating addresses, certificates that the cluster orders and renews by ACME, \
                  and announcements on the service page",
     },
     LevelInfo {
-        program: "0.8.0",
-        brings: "outbound mail, with its queue, bounces and DKIM keys, and aliases with external targets",
+        release: "0.8.0",
+        summary: "outbound mail, with its queue, bounces and DKIM keys, and aliases with external targets",
     },
     LevelInfo {
-        program: "0.9.0",
-        brings: "checks and filters for inbound mail, allow and deny lists, delivery to Junk, \
+        release: "0.9.0",
+        summary: "checks and filters for inbound mail, allow and deny lists, delivery to Junk, \
                  and CONDSTORE and QRESYNC for IMAP",
     },
     LevelInfo {
-        program: "0.10.0",
-        brings: "holdfast mailbox undelete, app passwords, SCRAM login, and METADATA for IMAP",
+        release: "0.10.0",
+        summary: "holdfast mailbox undelete, app passwords, SCRAM login, and METADATA for IMAP",
     },
     LevelInfo {
-        program: "0.11.0",
-        brings: "backups with an archive of the log, and restores from them",
+        release: "0.11.0",
+        summary: "backups with an archive of the log, and restores from them",
     },
     LevelInfo {
-        program: "0.12.0",
-        brings: "keeping forwarded mail that cannot be delivered, personal lists for forwarded mail, capitals in forwarding \
+        release: "0.12.0",
+        summary: "keeping forwarded mail that cannot be delivered, personal lists for forwarded mail, capitals in forwarding \
                  targets, SRS addresses of at most 64 octets, and % and * in folder names",
     },
 ];
@@ -109,11 +109,11 @@ impl Level {
     pub const NODE_KEYS: Self = Self(5);
 
     /// From this level on, the directory stores public and floating addresses, certificates and their orders, and announcements.
-    pub const ONE_NAME: Self = Self(6);
+    pub const SERVICE_ADDRESSES: Self = Self(6);
 
     /// From this level on, mail groups queue outbound mail. The directory stores DKIM keys, and aliases may have external
     /// targets.
-    pub const MAIL_OUT: Self = Self(7);
+    pub const OUTBOUND_MAIL: Self = Self(7);
 
     /// From this level on, a delivery may go to Junk, and a STORE may be conditional. The directory stores allow and deny lists.
     pub const SCREENING: Self = Self(8);
@@ -176,24 +176,24 @@ pub struct LevelMark {
     pub level: Level,
     /// The first release that supports it. Empty for the first level.
     #[n(1)]
-    pub program: String,
+    pub release: String,
 }
 
 impl LevelMark {
     /// Creates the mark for `level`. The release is empty if this release does not know the level.
     #[must_use]
     pub fn of(level: Level) -> Self {
-        let program = level.info().filter(|_| !level.is_first());
+        let level_info = level.info().filter(|_| !level.is_first());
         Self {
             level,
-            program: program.map_or_else(String::new, |info| info.program.to_owned()),
+            release: level_info.map_or_else(String::new, |info| info.release.to_owned()),
         }
     }
 }
 
 impl fmt::Display for LevelMark {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.program.as_str() {
+        match self.release.as_str() {
             "" => write!(f, "level {}", self.level),
             program => write!(f, "level {}, which needs holdfast {program} or later", self.level),
         }
@@ -206,8 +206,8 @@ mod tests {
 
     #[test]
     fn level_info_exists_only_for_supported_levels() {
-        let known = (0..=Level::MAX_SUPPORTED.0).map(Level);
-        assert!(known.into_iter().all(|level| level.info().is_some()));
+        let supported_levels = (0..=Level::MAX_SUPPORTED.0).map(Level);
+        assert!(supported_levels.into_iter().all(|level| level.info().is_some()));
         assert_eq!(Level::MAX_SUPPORTED.next().info(), None);
         assert_eq!(Level(u32::MAX).next(), Level(u32::MAX));
     }
@@ -216,7 +216,7 @@ mod tests {
     fn level_mark_names_the_required_release() {
         let mark = LevelMark {
             level: Level(7),
-            program: "3.1.0".to_owned(),
+            release: "3.1.0".to_owned(),
         };
         assert_eq!(mark.to_string(), "level 7, which needs holdfast 3.1.0 or later");
         let bytes = minicbor::to_vec(&mark).unwrap();

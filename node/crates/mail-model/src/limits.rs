@@ -43,6 +43,8 @@ pub struct Limit {
     pub part: &'static str,
     /// The constant, such as `RECIPIENTS_MAX`.
     pub name: String,
+    /// The name of the constant in the code. It may change; `name` may not.
+    pub constant: &'static str,
     /// The value.
     pub value: u64,
     /// The unit: `bytes`, `KiB`, `ms`, `days`, or `count`.
@@ -84,32 +86,39 @@ impl Bound for RangeInclusive<u64> {
 
 /// Builds the rows for one constant. `source` is the text of its `limits.rs`, which has its documentation.
 #[must_use]
-pub fn shown(part: &'static str, source: &str, name: &str, bound: &dyn Bound) -> Vec<Limit> {
-    let protects = documentation(source, name);
-    let number = |(which, value, unit): (&str, u64, Option<&'static str>)| {
-        let name = format!("{name}{which}");
+pub fn limit_rows(
+    part: &'static str,
+    source: &str,
+    constant: &'static str,
+    name: &str,
+    bound: &dyn Bound,
+) -> Vec<Limit> {
+    let protects = documentation(source, constant);
+    let to_row = |(suffix, value, unit): (&str, u64, Option<&'static str>)| {
+        let name = format!("{name}{suffix}");
         Limit {
             part,
+            constant,
             value,
             unit: unit.unwrap_or_else(|| unit_in(&name)),
             name,
             protects: protects.clone(),
         }
     };
-    bound.numbers().into_iter().map(number).collect()
+    bound.numbers().into_iter().map(to_row).collect()
 }
 
 /// The unit that a constant's name implies (STYLE: names include their units).
 fn unit_in(name: &str) -> &'static str {
-    let is = |words: &[&str]| {
+    let name_contains = |words: &[&str]| {
         let mut parts = name.split(['_', '.']);
         parts.any(|part| words.iter().any(|word| part.eq_ignore_ascii_case(word)))
     };
     match () {
-        () if is(&["BYTES", "OVERHEAD"]) => "bytes",
-        () if is(&["KIB"]) => "KiB",
-        () if is(&["MS"]) => "ms",
-        () if is(&["DAYS"]) => "days",
+        () if name_contains(&["BYTES", "OVERHEAD"]) => "bytes",
+        () if name_contains(&["KIB"]) => "KiB",
+        () if name_contains(&["MS"]) => "ms",
+        () if name_contains(&["DAYS"]) => "days",
         () => "count",
     }
 }
@@ -126,9 +135,9 @@ fn documentation(source: &str, name: &str) -> String {
         let declared = line.split_once("const ").and_then(|(_, rest)| rest.split_once(':'));
         if declared.is_some_and(|(declared, _)| declared == name) {
             let text = lines.join(" ");
-            let other = text.strip_prefix("See [`").and_then(|rest| rest.strip_suffix("`]."));
-            return match other {
-                Some(other) if other != name => documentation(source, other),
+            let referenced_name = text.strip_prefix("See [`").and_then(|rest| rest.strip_suffix("`]."));
+            return match referenced_name {
+                Some(referenced_name) if referenced_name != name => documentation(source, referenced_name),
                 _ => without_references(&text)
                     .replace("[`", "")
                     .replace("`]", "")
@@ -148,25 +157,52 @@ fn without_references(text: &str) -> String {
     std::iter::once(first).chain(others).collect()
 }
 
+/// Replaces the constants that descriptions mention by the names that administrators see.
+#[must_use]
+pub fn with_public_names(mut limits: Vec<Limit>) -> Vec<Limit> {
+    let names: Vec<_> = limits
+        .iter()
+        .map(|limit| (limit.constant, limit.name.clone()))
+        .collect();
+    let is_separator = |character: char| !character.is_alphanumeric() && character != '_';
+    let public = |token: &str| {
+        let word = token.trim_end_matches(is_separator);
+        let found = names
+            .iter()
+            .find(|(constant, name)| *constant == word && !name.contains('.'));
+        found.map_or_else(|| token.to_owned(), |(_, name)| token.replace(word, name))
+    };
+    for limit in &mut limits {
+        limit.protects = limit.protects.split_inclusive(is_separator).map(public).collect();
+    }
+    limits
+}
+
 /// Goes at the end of a `limits.rs`. Takes the component name and every non-private constant, and defines `table()`, which lists
 /// them.
+///
+/// The names that `holdfast config show` prints are a stable interface. Write `NEW as "OLD"` for a renamed constant.
 #[macro_export]
 macro_rules! limits_table {
-    ($part:literal: $($name:ident),+ $(,)?) => {
+    ($part:literal: $($constant:ident $(as $name:literal)?),+ $(,)?) => {
         /// Returns all limits of this module, for display.
         #[must_use]
         pub fn table() -> ::std::vec::Vec<$crate::limits::Limit> {
             let source = include_str!("limits.rs");
             let mut all = ::std::vec::Vec::new();
-            $(all.extend($crate::limits::shown($part, source, stringify!($name), &$name));)+
-            all
+            $(
+                let constant = stringify!($constant);
+                let name = [$($name,)? constant][0];
+                all.extend($crate::limits::limit_rows($part, source, constant, name, &$constant));
+            )+
+            $crate::limits::with_public_names(all)
         }
     };
 }
 
 limits_table!("mail-model":
-    LOCAL_BYTES_MAX, DOMAIN_BYTES_MAX, NAME_BYTES_MAX, DEPTH_MAX, KEYWORD_BYTES_MAX, SASL_TEXT_BYTES_MAX, MESSAGE_BYTES_MAX,
-    ENTRY_NAME_BYTES_MAX, ENTRY_VALUE_BYTES_MAX, ENTRIES_PER_MAILBOX,
+    LOCAL_BYTES_MAX, DOMAIN_BYTES_MAX, NAME_BYTES_MAX, DEPTH_MAX, KEYWORD_BYTES_MAX, SASL_TEXT_BYTES_MAX,
+    MESSAGE_BYTES_MAX, ENTRY_NAME_BYTES_MAX, ENTRY_VALUE_BYTES_MAX, ENTRIES_PER_MAILBOX,
 );
 
 #[cfg(test)]
@@ -179,6 +215,7 @@ mod tests {
         let expected = Limit {
             part: "mail-model",
             name: "DOMAIN_BYTES_MAX".to_owned(),
+            constant: "DOMAIN_BYTES_MAX",
             value: 255,
             unit: "bytes",
             protects: "Longest domain in octets (RFC 5321 4.5.3.1.2).".to_owned(),
@@ -188,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn documentation_is_joined_and_looked_up_where_it_says_see() {
+    fn documentation_is_joined_and_follows_see_references() {
         let source = "/// Not this.\n\n/// How long, past [`B_MS`],\n/// a `thing` may take (DESIGN D1).\n\
                       pub const A_MS: u64 = 1;\n/// See [`A_MS`].\npub(crate) const B_MS: u64 = 2;\n";
         assert_eq!(documentation(source, "A_MS"), "How long, past B_MS, a thing may take.");
@@ -197,14 +234,24 @@ mod tests {
     }
 
     #[test]
+    fn a_renamed_constant_is_shown_and_mentioned_by_its_public_name() {
+        let source = "/// Waits.\npub const A_TIMEOUT: u64 = 1;\n/// Less than [`A_TIMEOUT`].\npub const B: u64 = 0;\n";
+        let rows = [("A_TIMEOUT", "A_WITHIN"), ("B", "B")]
+            .map(|(constant, name)| limit_rows("p", source, constant, name, &1_u64));
+        let rows = with_public_names(rows.concat());
+        assert_eq!((&*rows[0].name, &*rows[0].protects), ("A_WITHIN", "Waits."));
+        assert_eq!(rows[1].protects, "Less than A_WITHIN.");
+    }
+
+    #[test]
     fn units_are_those_of_the_name_or_the_type() {
-        let unit = |name: &str, bound: &dyn Bound| shown("p", "", name, bound)[0].unit;
+        let unit = |name: &str, bound: &dyn Bound| limit_rows("p", "", "", name, bound)[0].unit;
         assert_eq!(unit("A_BYTES_MAX", &1_usize), "bytes");
         assert_eq!(unit("RETRY_MS_MAX", &1_u64), "ms");
         assert_eq!(unit("MEMORY_KIB", &1_u32), "KiB");
         assert_eq!(unit("WITHIN", &Duration::from_secs(1)), "ms");
         assert_eq!(unit("ITEMS_MAX", &1_u64), "count");
-        let range = shown("p", "", "A_BYTES", &(1..=9));
+        let range = limit_rows("p", "", "", "A_BYTES", &(1..=9));
         assert_eq!((range[0].name.as_str(), range[1].value), ("A_BYTES.start", 9));
     }
 }

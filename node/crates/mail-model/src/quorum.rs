@@ -18,7 +18,7 @@ impl Votes {
 
     /// Whether it is a voter in either configuration.
     #[must_use]
-    pub fn any(self) -> bool {
+    pub fn is_voter(self) -> bool {
         self.old || self.new
     }
 }
@@ -42,12 +42,12 @@ mod tests {
 
     #[test]
     fn quorum_is_a_majority_of_voters_and_ignores_learners() {
-        let of = |agree: usize, voters: usize| {
-            let voters = (0..voters).map(move |voter| (Votes::BOTH, voter < agree));
+        let has_quorum = |yes_votes: usize, voters: usize| {
+            let voters = (0..voters).map(move |voter| (Votes::BOTH, voter < yes_votes));
             is_majority(voters.chain([(Votes::NONE, true), (Votes::NONE, false)]))
         };
-        assert!(of(2, 3) && of(1, 1) && of(3, 4) && of(3, 5));
-        assert!(!of(1, 3) && !of(0, 1) && !of(2, 4) && !of(2, 5) && !of(0, 0));
+        assert!(has_quorum(2, 3) && has_quorum(1, 1) && has_quorum(3, 4) && has_quorum(3, 5));
+        assert!(!has_quorum(1, 3) && !has_quorum(0, 1) && !has_quorum(2, 4) && !has_quorum(2, 5) && !has_quorum(0, 0));
     }
 
     #[test]

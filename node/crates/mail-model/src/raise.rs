@@ -49,9 +49,13 @@ mod tests {
     }
 
     /// Tries to raise a cluster from level 1. Nodes and groups are numbered from 1.
-    fn raise(knows: &[Option<u32>], at: &[u32], to: u32) -> Result<(), RaiseLevelError> {
-        let nodes = (1..).map(node).zip(knows.iter().map(|knows| knows.map(Level)));
-        let groups = (1..).map(GroupId).zip(at.iter().copied().map(Level));
+    fn raise(supported_levels: &[Option<u32>], group_levels: &[u32], to: u32) -> Result<(), RaiseLevelError> {
+        let nodes = (1..).map(node).zip(
+            supported_levels
+                .iter()
+                .map(|supported_levels| supported_levels.map(Level)),
+        );
+        let groups = (1..).map(GroupId).zip(group_levels.iter().copied().map(Level));
         may_raise(Level(1), nodes, groups, Level(to))
     }
 

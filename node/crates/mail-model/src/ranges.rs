@@ -12,8 +12,8 @@ impl NumberRanges {
     /// Whether `number` is in it.
     #[must_use]
     pub fn contains(&self, number: u32) -> bool {
-        let after = self.0.partition_point(|(first, _)| *first <= number);
-        after.checked_sub(1).is_some_and(|at| number <= self.0[at].1)
+        let next_range_index = self.0.partition_point(|(first, _)| *first <= number);
+        next_range_index.checked_sub(1).is_some_and(|at| number <= self.0[at].1)
     }
 
     /// The ranges, ascending. They may extend far beyond the mailbox, so intersect them instead of enumerating their numbers.
@@ -24,12 +24,12 @@ impl NumberRanges {
     /// The numbers that are in both.
     #[must_use]
     pub fn intersection(&self, other: &Self) -> Self {
-        let cut = |&(first, last): &(u32, u32)| {
-            let reaching = &other.0[other.0.partition_point(|theirs| theirs.1 < first)..];
-            let overlapping = reaching.iter().take_while(move |theirs| theirs.0 <= last);
+        let intersect_range = |&(first, last): &(u32, u32)| {
+            let candidates = &other.0[other.0.partition_point(|theirs| theirs.1 < first)..];
+            let overlapping = candidates.iter().take_while(move |theirs| theirs.0 <= last);
             overlapping.map(move |theirs| (first.max(theirs.0), last.min(theirs.1)))
         };
-        Self(self.0.iter().flat_map(cut).collect())
+        Self(self.0.iter().flat_map(intersect_range).collect())
     }
 
     /// Whether the set is empty.
@@ -45,12 +45,12 @@ impl FromIterator<RangeInclusive<u32>> for NumberRanges {
         let ranges = ranges.into_iter().filter(|range| !range.is_empty());
         let mut ranges: Vec<(u32, u32)> = ranges.map(RangeInclusive::into_inner).collect();
         ranges.sort_unstable();
-        ranges.dedup_by(|(first, last), before| {
-            let touches = *first <= before.1.saturating_add(1);
-            if touches {
-                before.1 = before.1.max(*last);
+        ranges.dedup_by(|(first, last), previous| {
+            let is_mergeable = *first <= previous.1.saturating_add(1);
+            if is_mergeable {
+                previous.1 = previous.1.max(*last);
             }
-            touches
+            is_mergeable
         });
         ranges.shrink_to_fit();
         Self(ranges)

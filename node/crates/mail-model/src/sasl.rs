@@ -78,16 +78,16 @@ pub fn read_plain(response: &[u8]) -> Result<PlainCredentials, SaslError> {
     let authzid = if authzid.is_empty() {
         String::new()
     } else {
-        text(authzid)?
+        parse_text(authzid)?
     };
     Ok(PlainCredentials {
         authzid,
-        authcid: text(authcid)?,
-        password: Secret(text(password)?),
+        authcid: parse_text(authcid)?,
+        password: Secret(parse_text(password)?),
     })
 }
 
-fn text(bytes: &[u8]) -> Result<String, SaslError> {
+fn parse_text(bytes: &[u8]) -> Result<String, SaslError> {
     if bytes.is_empty() {
         return Err(SaslError::Empty);
     }
@@ -156,14 +156,14 @@ impl LoginExchange {
     pub fn answer(&mut self, response: &[u8]) -> Result<LoginStep, SaslError> {
         match std::mem::replace(&mut self.state, LoginState::Over) {
             LoginState::Name => {
-                let name = text(response)?;
+                let name = parse_text(response)?;
                 self.state = LoginState::Password { name };
                 Ok(LoginStep::Challenge)
             }
             LoginState::Password { name } => Ok(LoginStep::Done(PlainCredentials {
                 authzid: String::new(),
                 authcid: name,
-                password: Secret(text(response)?),
+                password: Secret(parse_text(response)?),
             })),
             LoginState::Over => Err(SaslError::Over),
         }
@@ -182,12 +182,12 @@ mod tests {
 
     #[test]
     fn plain_reads_its_three_parts() {
-        let read = read_plain(b"boss\0ann@example.org\0s\xC3\xA9same").unwrap();
+        let credentials = read_plain(b"boss\0ann@example.org\0s\xC3\xA9same").unwrap();
         assert_eq!(
-            (read.authzid.as_str(), read.authcid.as_str()),
+            (credentials.authzid.as_str(), credentials.authcid.as_str()),
             ("boss", "ann@example.org")
         );
-        assert_eq!(read.password.expose(), "s\u{e9}same");
+        assert_eq!(credentials.password.expose(), "s\u{e9}same");
         assert_eq!(read_plain(b"\0ann\0x").unwrap().authzid, "");
     }
 

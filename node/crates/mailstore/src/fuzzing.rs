@@ -11,10 +11,10 @@ use crate::event::AccountEvent;
 use crate::key;
 use crate::query::AnyQuery;
 use crate::record::{
-    AccountRow, AllowanceRow, BareTombstoneRow, BodyRow, ColdRow, DeletedTotal, DeletionRow, DeliveryRow, Due, EntryRow,
-    EntryValue, ErasedRow, HotRow, RetainedRow, RetainedMessage, KeywordsRow, MailboxRow, MaildropRow, MetadataRow,
-    OutboundMessage, OutboundRow, OutboundSummary, QueuedRow, DeletionCountersRow, ReplyRow, StoredSenderRow, StructureRow,
-    OutboundDedupRow, TombstoneRow, Undeliverable, UnsweptRow, UploadPieceRow, UploadRow,
+    AccountRow, AllowanceRow, BareTombstoneRow, BodyRow, ColdRow, DeletedTotal, DeletionCountersRow, DeletionRow,
+    DeliveryRow, Due, EntryRow, EntryValue, ErasedRow, HotRow, KeywordsRow, MailboxRow, MaildropRow, MetadataRow,
+    OutboundDedupRow, OutboundMessage, OutboundRow, OutboundSummary, QueuedRow, ReplyRow, RetainedMessage, RetainedRow,
+    StoredSenderRow, StructureRow, TombstoneRow, Undeliverable, UnsweptRow, UploadPieceRow, UploadRow,
 };
 use crate::rejection::Rejection;
 use crate::uid_set::UidSet;

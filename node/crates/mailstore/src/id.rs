@@ -66,10 +66,10 @@ impl IdSeed {
         ThreadId(self.derive(b"thread", account, number))
     }
 
-    fn derive(&self, what: &[u8], account: AccountId, number: u64) -> [u8; 16] {
+    fn derive(&self, purpose: &[u8], account: AccountId, number: u64) -> [u8; 16] {
         let mut hasher = Hasher::new();
         hasher.update(&self.0).update(&account.0.to_be_bytes());
-        hasher.update(&number.to_be_bytes()).update(what);
+        hasher.update(&number.to_be_bytes()).update(purpose);
         let mut id = [0; 16];
         hasher.finalize_xof().fill(&mut id);
         id

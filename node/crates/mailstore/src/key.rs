@@ -36,8 +36,8 @@ impl Key {
         self.bytes(&number.to_be_bytes())
     }
 
-    fn sub_queue(lane: SubQueue) -> Self {
-        let (kind, node) = match lane {
+    fn sub_queue(sub_queue: SubQueue) -> Self {
+        let (kind, node) = match sub_queue {
             SubQueue::AnySender => (0, [0; 16]),
             SubQueue::For(node) => (1, node.0),
             SubQueue::ClaimedBy(node) => (2, node.0),
@@ -45,12 +45,12 @@ impl Key {
         Self::table(tables::SUB_QUEUE).bytes(&[kind]).bytes(&node)
     }
 
-    fn outbound_message(self, name: OutboundRowId) -> Self {
-        self.number(name.queued_ms).bytes(&name.delivery.0)
+    fn outbound_message(self, id: OutboundRowId) -> Self {
+        self.number(id.queued_ms).bytes(&id.delivery.0)
     }
 
-    fn outbound_row(self, name: OutboundRowId) -> Self {
-        self.outbound_message(name).bytes(&name.number.to_be_bytes())
+    fn outbound_row(self, id: OutboundRowId) -> Self {
+        self.outbound_message(id).bytes(&id.number.to_be_bytes())
     }
 
     fn uid(self, uid: u32) -> Self {
@@ -78,7 +78,7 @@ pub(crate) fn accounts() -> KeyRange {
 }
 
 /// All rows of an account, table by table, in the order of their keys.
-pub(crate) fn all_of(account: AccountId) -> impl Iterator<Item = KeyRange> {
+pub(crate) fn account_ranges(account: AccountId) -> impl Iterator<Item = KeyRange> {
     let range = move |table| Key::account(table, account).range();
     AccountTable::ALL.iter().copied().map(range)
 }
@@ -145,20 +145,20 @@ pub(crate) fn is_hot(key: &[u8]) -> bool {
 }
 
 /// Hot rows of all accounts.
-pub(crate) fn all_hots() -> KeyRange {
+pub(crate) fn all_hot_rows() -> KeyRange {
     Key::table(AccountTable::Hot.prefix()).range()
 }
 
 /// Hot rows from `from` to the end of the mailbox.
-pub(crate) fn hots(account: AccountId, mailbox: MailboxId, from: u32) -> KeyRange {
-    tail(AccountTable::Hot, account, mailbox, &from.to_be_bytes())
+pub(crate) fn hot_rows_from(account: AccountId, mailbox: MailboxId, from: u32) -> KeyRange {
+    mailbox_range_from(AccountTable::Hot, account, mailbox, &from.to_be_bytes())
 }
 
 /// Hot rows of the UIDs `from` to `to`, both included.
-pub(crate) fn hots_between(account: AccountId, mailbox: MailboxId, from: u32, to: u32) -> KeyRange {
-    let mut range = hots(account, mailbox, from);
-    if let Some(past) = to.checked_add(1) {
-        range.to = Some(Key::mailbox(AccountTable::Hot, account, mailbox).uid(past).0);
+pub(crate) fn hot_rows_between(account: AccountId, mailbox: MailboxId, from: u32, to: u32) -> KeyRange {
+    let mut range = hot_rows_from(account, mailbox, from);
+    if let Some(end_uid) = to.checked_add(1) {
+        range.to = Some(Key::mailbox(AccountTable::Hot, account, mailbox).uid(end_uid).0);
     }
     range
 }
@@ -167,7 +167,7 @@ pub(crate) fn cold(account: AccountId, mailbox: MailboxId, uid: Uid) -> Vec<u8> 
     Key::mailbox(AccountTable::Cold, account, mailbox).uid(uid.get()).0
 }
 
-pub(crate) fn colds(account: AccountId, mailbox: MailboxId) -> KeyRange {
+pub(crate) fn cold_rows(account: AccountId, mailbox: MailboxId) -> KeyRange {
     Key::mailbox(AccountTable::Cold, account, mailbox).range()
 }
 
@@ -188,7 +188,7 @@ pub(crate) fn change(account: AccountId, mailbox: MailboxId, modseq: ModSeq, uid
 pub(crate) fn changes(account: AccountId, mailbox: MailboxId, modseq: ModSeq, uid: u32) -> KeyRange {
     let mut from = modseq.0.to_be_bytes().to_vec();
     from.extend_from_slice(&uid.to_be_bytes());
-    tail(AccountTable::Change, account, mailbox, &from)
+    mailbox_range_from(AccountTable::Change, account, mailbox, &from)
 }
 
 /// Modseq and UID of a change.
@@ -287,10 +287,10 @@ pub(crate) fn deleted_message(account: AccountId, modseq: ModSeq, uid: Uid) -> V
 
 /// The messages that the change `modseq` expunged, from the UID `from` on.
 pub(crate) fn deleted_messages(account: AccountId, modseq: ModSeq, from: u32) -> KeyRange {
-    let of_change = || Key::account(AccountTable::DeletedMessage, account).number(modseq.0);
+    let prefix = || Key::account(AccountTable::DeletedMessage, account).number(modseq.0);
     KeyRange {
-        from: of_change().uid(from).0,
-        to: of_change().range().to,
+        from: prefix().uid(from).0,
+        to: prefix().range().to,
     }
 }
 
@@ -335,8 +335,8 @@ pub(crate) fn deletion_age_of(key: &[u8]) -> Option<(u64, AccountId, ModSeq)> {
 }
 
 /// A task that is due once log time has passed `due_ms`. `task` is an encoded [`crate::record::Due`].
-pub(crate) fn due(due_ms: u64, what: &[u8]) -> Vec<u8> {
-    Key::table(tables::DUE).number(due_ms).bytes(what).0
+pub(crate) fn due(due_ms: u64, task: &[u8]) -> Vec<u8> {
+    Key::table(tables::DUE).number(due_ms).bytes(task).0
 }
 
 /// What is due by `now_ms`.
@@ -460,7 +460,7 @@ pub(crate) fn queue_due_by(now_ms: u64, after: Option<&[u8]>) -> KeyRange {
     }
     let to = now_ms.checked_add(1).map_or_else(
         || Key::table(tables::QUEUE_DUE + 1).0,
-        |past| Key::table(tables::QUEUE_DUE).number(past).0,
+        |end_ms| Key::table(tables::QUEUE_DUE).number(end_ms).0,
     );
     KeyRange::new(from, to)
 }
@@ -470,9 +470,9 @@ pub(crate) fn queue_due_of(key: &[u8]) -> Option<(DeliveryKey, DeliveryId)> {
     ids_at(key, 9)
 }
 
-fn ids_at(key: &[u8], at: usize) -> Option<(DeliveryKey, DeliveryId)> {
+fn ids_at(key: &[u8], offset: usize) -> Option<(DeliveryKey, DeliveryId)> {
     let part = |from: usize| key.get(from..from + 16)?.try_into().ok();
-    Some((DeliveryKey(part(at)?), DeliveryId(part(at + 16)?)))
+    Some((DeliveryKey(part(offset)?), DeliveryId(part(offset + 16)?)))
 }
 
 pub(crate) fn outbound_summary() -> Vec<u8> {
@@ -480,16 +480,16 @@ pub(crate) fn outbound_summary() -> Vec<u8> {
 }
 
 /// The message that a row belongs to.
-pub(crate) fn outbound_message(name: OutboundRowId) -> Vec<u8> {
-    Key::table(tables::OUTBOUND_MESSAGE).outbound_message(name).0
+pub(crate) fn outbound_message(id: OutboundRowId) -> Vec<u8> {
+    Key::table(tables::OUTBOUND_MESSAGE).outbound_message(id).0
 }
 
 pub(crate) fn outbound_messages() -> KeyRange {
     Key::table(tables::OUTBOUND_MESSAGE).range()
 }
 
-pub(crate) fn outbound_row(name: OutboundRowId) -> Vec<u8> {
-    Key::table(tables::OUTBOUND_ROW).outbound_row(name).0
+pub(crate) fn outbound_row(id: OutboundRowId) -> Vec<u8> {
+    Key::table(tables::OUTBOUND_ROW).outbound_row(id).0
 }
 
 /// The rows of all messages that were queued from `queued_ms` on.
@@ -505,15 +505,15 @@ pub(crate) fn outbound_id_of(key: &[u8]) -> Option<OutboundRowId> {
     outbound_id_at(key, 1)
 }
 
-pub(crate) fn sub_queue_entry(lane: SubQueue, due_ms: u64, name: OutboundRowId) -> Vec<u8> {
-    Key::sub_queue(lane).number(due_ms).outbound_row(name).0
+pub(crate) fn sub_queue_entry(sub_queue: SubQueue, due_ms: u64, id: OutboundRowId) -> Vec<u8> {
+    Key::sub_queue(sub_queue).number(due_ms).outbound_row(id).0
 }
 
 /// The entries of a sub-queue that are due from `due_ms` on.
-pub(crate) fn sub_queue_from(lane: SubQueue, due_ms: u64) -> KeyRange {
+pub(crate) fn sub_queue_from(sub_queue: SubQueue, due_ms: u64) -> KeyRange {
     KeyRange {
-        from: Key::sub_queue(lane).number(due_ms).0,
-        to: Key::sub_queue(lane).range().to,
+        from: Key::sub_queue(sub_queue).number(due_ms).0,
+        to: Key::sub_queue(sub_queue).range().to,
     }
 }
 
@@ -526,16 +526,16 @@ pub(crate) fn sub_queue_entry_of(key: &[u8]) -> Option<(u64, OutboundRowId)> {
     Some((number_at(key, 18)?, outbound_id_at(key, 26)?))
 }
 
-fn outbound_id_at(key: &[u8], at: usize) -> Option<OutboundRowId> {
+fn outbound_id_at(key: &[u8], offset: usize) -> Option<OutboundRowId> {
     Some(OutboundRowId {
-        queued_ms: number_at(key, at)?,
-        delivery: DeliveryId(key.get(at + 8..at + 24)?.try_into().ok()?),
-        number: u16::from_be_bytes(key.get(at + 24..at + 26)?.try_into().ok()?),
+        queued_ms: number_at(key, offset)?,
+        delivery: DeliveryId(key.get(offset + 8..offset + 24)?.try_into().ok()?),
+        number: u16::from_be_bytes(key.get(offset + 24..offset + 26)?.try_into().ok()?),
     })
 }
 
-pub(crate) fn undeliverable(name: OutboundRowId) -> Vec<u8> {
-    Key::table(tables::UNDELIVERABLE).outbound_row(name).0
+pub(crate) fn undeliverable(id: OutboundRowId) -> Vec<u8> {
+    Key::table(tables::UNDELIVERABLE).outbound_row(id).0
 }
 
 pub(crate) fn all_undeliverable() -> KeyRange {
@@ -604,14 +604,17 @@ pub(crate) fn maildrop(account: AccountId) -> Vec<u8> {
     Key::account(AccountTable::Maildrop, account).0
 }
 
-fn tail(table: AccountTable, account: AccountId, mailbox: MailboxId, from: &[u8]) -> KeyRange {
-    let all = Key::mailbox(table, account, mailbox).range();
+fn mailbox_range_from(table: AccountTable, account: AccountId, mailbox: MailboxId, from: &[u8]) -> KeyRange {
+    let mailbox_range = Key::mailbox(table, account, mailbox).range();
     let from = Key::mailbox(table, account, mailbox).bytes(from).0;
-    KeyRange { from, to: all.to }
+    KeyRange {
+        from,
+        to: mailbox_range.to,
+    }
 }
 
-fn number_at(key: &[u8], at: usize) -> Option<u64> {
-    let bytes = key.get(at..at + 8)?.try_into().ok()?;
+fn number_at(key: &[u8], offset: usize) -> Option<u64> {
+    let bytes = key.get(offset..offset + 8)?.try_into().ok()?;
     Some(u64::from_be_bytes(bytes))
 }
 
@@ -620,36 +623,37 @@ mod tests {
     use super::*;
 
     const ANN: AccountId = AccountId(7);
-    const BOX: MailboxId = MailboxId(3);
+    const MAILBOX: MailboxId = MailboxId(3);
 
     #[test]
     fn key_parts_round_trip() {
         let uid = Uid::new(9).unwrap();
-        assert_eq!(uid_of(&hot(ANN, BOX, uid)), Some(uid));
-        assert_eq!(change_of(&change(ANN, BOX, ModSeq(5), uid)), Some((ModSeq(5), uid)));
+        assert_eq!(uid_of(&hot(ANN, MAILBOX, uid)), Some(uid));
+        assert_eq!(change_of(&change(ANN, MAILBOX, ModSeq(5), uid)), Some((ModSeq(5), uid)));
         assert_eq!(index_of(&body(LogIndex(12))), Some(LogIndex(12)));
         let account = account(ANN);
         assert_eq!((account_of(&account), mailbox_of(&account)), (Some(ANN), None));
-        assert_eq!(mailbox_of(&mailbox(ANN, BOX)), Some(BOX));
+        assert_eq!(mailbox_of(&mailbox(ANN, MAILBOX)), Some(MAILBOX));
         assert_eq!(after_account(&subscription(ANN, "a/b")), b"a/b");
     }
 
     #[test]
     fn key_ranges_contain_only_their_own_rows() {
         let uid = |uid| Uid::new(uid).unwrap();
-        let holds = |range: &KeyRange, key: &Vec<u8>| *key >= range.from && range.to.as_ref().is_none_or(|to| key < to);
-        let range = hots_between(ANN, BOX, 2, 3);
-        assert!(!holds(&range, &hot(ANN, BOX, uid(1))));
-        assert!(holds(&range, &hot(ANN, BOX, uid(2))) && holds(&range, &hot(ANN, BOX, uid(3))));
-        assert!(!holds(&range, &hot(ANN, BOX, uid(4))) && !holds(&range, &hot(ANN, MailboxId(4), uid(2))));
-        let last = hots_between(ANN, BOX, 5, u32::MAX);
-        assert!(holds(&last, &hot(ANN, BOX, Uid::MAX)) && !holds(&last, &hot(ANN, MailboxId(4), Uid::MIN)));
-        assert!(holds(&due_by(8), &due(8, b"x")) && !holds(&due_by(8), &due(9, b"")));
+        let contains =
+            |range: &KeyRange, key: &Vec<u8>| *key >= range.from && range.to.as_ref().is_none_or(|to| key < to);
+        let range = hot_rows_between(ANN, MAILBOX, 2, 3);
+        assert!(!contains(&range, &hot(ANN, MAILBOX, uid(1))));
+        assert!(contains(&range, &hot(ANN, MAILBOX, uid(2))) && contains(&range, &hot(ANN, MAILBOX, uid(3))));
+        assert!(!contains(&range, &hot(ANN, MAILBOX, uid(4))) && !contains(&range, &hot(ANN, MailboxId(4), uid(2))));
+        let last = hot_rows_between(ANN, MAILBOX, 5, u32::MAX);
+        assert!(contains(&last, &hot(ANN, MAILBOX, Uid::MAX)) && !contains(&last, &hot(ANN, MailboxId(4), Uid::MIN)));
+        assert!(contains(&due_by(8), &due(8, b"x")) && !contains(&due_by(8), &due(9, b"")));
     }
 
     #[test]
     fn account_tables_are_listed_in_key_order() {
-        let ranges: Vec<_> = all_of(ANN).collect();
+        let ranges: Vec<_> = account_ranges(ANN).collect();
         assert!(ranges.is_sorted_by(|one, next| one.to.as_ref().is_some_and(|to| *to <= next.from)));
     }
 }

@@ -40,24 +40,24 @@ pub const MESSAGES_PER_ACCOUNT: u64 = 5_000_000;
 pub const CHARGED_BYTES_MIN: u64 = 1 << 10;
 
 /// How many times a full account may copy all its mail to Trash. A mail client repeats a COPY whose reply it missed.
-pub const OVERDRAFT_TIMES: u64 = 2;
+pub const OVERDRAFT_FACTOR: u64 = 2;
 
 /// An account retains expunged messages up to its quota in bytes. This is the minimum of that retention allowance (M11).
-pub const KEPT_BYTES_MIN: u64 = 64 << 20;
+pub const RETENTION_BYTES_MIN: u64 = 64 << 20;
 /// The retention allowance of an account without a quota.
-pub const KEPT_BYTES_WITHOUT_QUOTA: u64 = 16 << 30;
+pub const RETENTION_BYTES_WITHOUT_QUOTA: u64 = 16 << 30;
 
 /// Bytes of retention allowance per tombstone without a body: 65,536 tombstones for each GiB of quota (M3).
 pub const ALLOWANCE_PER_TOMBSTONE_BYTES: u64 = 16 << 10;
 
 /// Undelete retains this multiple of the retention allowance (M15). A client that deletes by COPY to Trash leaves two copies.
-pub const DELETED_QUOTA_TIMES: u64 = 2;
+pub const UNDELETE_QUOTA_FACTOR: u64 = 2;
 /// Bytes that undelete retains for an account without a quota.
 pub const DELETED_BYTES_WITHOUT_QUOTA: u64 = 256 << 30;
 /// Commands whose deleted messages one query returns.
 pub const DELETIONS_PER_PAGE: usize = 256;
 /// Maximum passes over an account's newly added messages while undelete searches for copies of deleted ones.
-pub const COPIES_LOOKS_MAX: usize = 4;
+pub const COPY_SCAN_PASSES_MAX: usize = 4;
 
 /// Body bytes that one entry restores. A single message may exceed this.
 pub const RESTORE_STEP_BYTES: u64 = 64 << 20;
@@ -68,17 +68,17 @@ pub const RESTORED_PERCENT_MAX: u64 = 90;
 /// A restore's estimate of one message's rows on a shelf in bytes, excluding trace headers and structure.
 pub const RESTORED_ROW_BYTES: u64 = 1 << 10;
 /// Maximum attempts for one entry of a restore.
-pub const RESTORE_TRIES: usize = 5;
+pub const RESTORE_ATTEMPTS_MAX: usize = 5;
 /// The delay between attempts for one entry of a restore.
-pub const RESTORE_PAUSE: Duration = Duration::from_secs(2);
+pub const RESTORE_RETRY_DELAY: Duration = Duration::from_secs(2);
 
 /// Number of replies whose thread an account remembers.
 pub const REPLY_SLOTS: u32 = 1 << 16;
 
 /// A full account still accepts sent mail, up to its quota divided by this number.
-pub const SENT_ROOM_QUOTA_PART: u64 = 10;
+pub const SENT_ALLOWANCE_QUOTA_DIVISOR: u64 = 10;
 /// The minimum amount of sent mail that a full account still accepts, in bytes.
-pub const SENT_ROOM_BYTES_MIN: u64 = 64 << 20;
+pub const SENT_ALLOWANCE_BYTES_MIN: u64 = 64 << 20;
 
 /// Messages of one MULTIAPPEND: one entry, one batch.
 pub const MESSAGES_PER_APPEND: usize = 500;
@@ -121,31 +121,31 @@ pub const UIDL_BYTES_MAX: usize = 70;
 
 /// How far UIDs, modseqs, mailbox ids and UIDVALIDITYs jump after a forced recovery. This is more than the lost entries can have
 /// assigned.
-pub const NUMBERS_SKIPPED: u32 = 1 << 20;
+pub const RECOVERY_COUNTER_SKIP: u32 = 1 << 20;
 
 /// Rows that one page of a query carries.
 pub const PAGE_ROWS: usize = 4_096;
 
 /// UID ranges that are read concurrently when a whole mailbox is loaded.
-pub const LOADS_AT_ONCE: usize = 4;
+pub const LOAD_CONCURRENCY: usize = 4;
 
 /// Messages in one chunk of a mailbox's list. A change copies its chunk, and a pointer for every other chunk.
 pub const LIST_CHUNK_MESSAGES: usize = 1_024;
 
 /// How many preceding messages of a list are searched for identical keywords, whose memory is then shared.
-pub const LIST_KEYWORDS_COMPARED: usize = 16;
+pub const LIST_KEYWORD_LOOKBACK: usize = 16;
 
 /// A cached message list counts as at least this many messages, which bounds the number of lists.
-pub const KEPT_VIEW_MESSAGES_MIN: usize = 256;
+pub const LIST_CACHE_ENTRY_MESSAGES_MIN: usize = 256;
 
 /// Total messages in a node's cache of message lists.
-pub const KEPT_VIEWS_MESSAGES_MAX: usize = 1 << 21;
+pub const LIST_CACHE_MESSAGES_MAX: usize = 1 << 21;
 
 /// Minimum messages for a mailbox to be cached on disk too. Smaller ones load within a few milliseconds.
 pub const SAVED_VIEW_MESSAGES_MIN: usize = 8_192;
 
 /// A mailbox's disk cache is rewritten once its number of changes exceeds its message count divided by this.
-pub const SAVED_VIEW_CHANGED_PART: usize = 16;
+pub const SAVED_VIEW_REWRITE_DIVISOR: usize = 16;
 
 /// Mailboxes in the disk cache. Each takes a few hundred kilobytes.
 pub const SAVED_VIEWS_MAX: usize = 256;
@@ -153,7 +153,7 @@ pub const SAVED_VIEWS_MAX: usize = 256;
 /// Maximum pages of changes to apply to a cached list. Beyond that, reloading the mailbox is cheaper.
 pub const CATCH_UP_PAGES: usize = 4;
 /// For a large mailbox, the maximum number of changes to apply to a cached list is its message count divided by this number.
-pub const CATCH_UP_PART: usize = 8;
+pub const CATCH_UP_DIVISOR: usize = 8;
 
 /// Messages whose details one query returns.
 pub const DETAILS_PER_QUERY: usize = 256;
@@ -165,47 +165,47 @@ pub const DETAILS_PER_READ: usize = 32;
 pub const DETAILS_BYTES: usize = 1 << 20;
 
 /// Memory of a node's header field cache.
-pub const KEPT_FIELDS_BYTES_MAX: usize = 64 << 20;
+pub const FIELD_CACHE_BYTES_MAX: usize = 64 << 20;
 /// Memory of one list, which is one set of fields in one mailbox: 240,000 dates, or the fields that a mail client shows for
 /// 50,000 messages.
-pub const KEPT_FIELD_LIST_BYTES_MAX: usize = KEPT_FIELDS_BYTES_MAX / 2;
+pub const FIELD_CACHE_LIST_BYTES_MAX: usize = FIELD_CACHE_BYTES_MAX / 2;
 /// Maximum number of lists in a node's header field cache.
-pub const KEPT_FIELD_LISTS_MAX: usize = 4_096;
+pub const FIELD_CACHE_LISTS_MAX: usize = 4_096;
 /// Maximum size of the cached header fields of one message. Longer fields are read from the body every time.
-pub const KEPT_FIELDS_MESSAGE_BYTES_MAX: usize = 16 << 10;
+pub const FIELD_CACHE_MESSAGE_BYTES_MAX: usize = 16 << 10;
 /// Memory overhead per message in a list of the header field cache.
-pub const KEPT_FIELDS_OVERHEAD_BYTES: usize = 96;
+pub const FIELD_CACHE_OVERHEAD_BYTES: usize = 96;
 /// Lifetime of a list in the header field cache.
-pub const KEPT_FIELDS_FOR: Duration = Duration::from_hours(20);
+pub const FIELD_CACHE_TTL: Duration = Duration::from_hours(20);
 
 /// Rows that one sweep processes.
 pub const SWEEP_ROWS: usize = 1_000;
 
 /// Rows and body pieces of a removed account that one command erases. Users' commands run between the batches.
-pub const ERASED_ROWS: u32 = 1_000;
+pub const ERASE_BATCH_ROWS: u32 = 1_000;
 
 /// Milliseconds for which a session that still shows an expunged message can fetch its body (M11). Most sessions learn of the
 /// expunge within half an hour. The body counts against no quota.
-pub const KEPT_BODY_MS: u64 = HOUR_MS;
+pub const EXPUNGED_BODY_RETENTION_MS: u64 = HOUR_MS;
 
 /// Lifetime of a tombstone in milliseconds (M3).
-pub const TOMBSTONE_MS: u64 = 60 * 24 * HOUR_MS;
+pub const TOMBSTONE_TTL_MS: u64 = 60 * 24 * HOUR_MS;
 
 /// Idle timeout of an upload in milliseconds (D3).
-pub const UPLOAD_IDLE_MS: u64 = HOUR_MS;
+pub const UPLOAD_IDLE_TIMEOUT_MS: u64 = HOUR_MS;
 
 /// Milliseconds for which a maildrop lock holds without renewal (M9).
 pub const MAILDROP_LEASE_MS: u64 = 15_000;
 
 /// The duplicate detection window in milliseconds, for a message whose client may have missed our reply (M14).
-pub const REDELIVERY_MS: u64 = 5 * 24 * HOUR_MS;
+pub const DEDUP_WINDOW_MS: u64 = 5 * 24 * HOUR_MS;
 
 /// Milliseconds for which a queued delivery is retried before it bounces (RFC 5321 4.5.4.1).
-pub const QUEUED_MS: u64 = 5 * 24 * HOUR_MS;
+pub const QUEUE_LIFETIME_MS: u64 = 5 * 24 * HOUR_MS;
 
 /// Milliseconds for which a group remembers a delivered message that may still be in a queue. This is longer than any queue holds
 /// a message.
-pub const EPISODE_MS: u64 = QUEUED_MS + 24 * HOUR_MS;
+pub const QUEUED_DEDUP_RETENTION_MS: u64 = QUEUE_LIFETIME_MS + 24 * HOUR_MS;
 
 /// Initial retry delay of a queued delivery in milliseconds. Doubles with each attempt, up to [`QUEUE_RETRY_MS_MAX`].
 pub const QUEUE_RETRY_MS_MIN: u64 = 5_000;
@@ -234,10 +234,10 @@ pub const OUTBOUND_ROWS_PER_COMMAND: usize = 512;
 pub const OUTBOUND_PREFIX_BYTES_MAX: usize = 16 << 10;
 
 /// Bytes of the remote server's last reply that the outbound queue stores per recipient.
-pub const LAST_WORDS_BYTES_MAX: usize = 512;
+pub const REMOTE_REPLY_BYTES_MAX: usize = 512;
 
 /// Milliseconds for which a claim on an outbound row holds without renewal. Mail that a failed node was sending waits this long.
-pub const CLAIM_MS: u64 = 60_000;
+pub const CLAIM_LEASE_MS: u64 = 60_000;
 
 /// Initial retry delay of outbound mail in milliseconds, long enough for greylisting. Doubles with each attempt, up to
 /// [`OUTBOUND_RETRY_MS_MAX`].
@@ -246,13 +246,13 @@ pub const OUTBOUND_RETRY_MS_MIN: u64 = 300_000;
 pub const OUTBOUND_RETRY_MS_MAX: u64 = HOUR_MS;
 
 /// Milliseconds after which the sender of outbound mail gets a delay notification.
-pub const DELAY_TOLD_AFTER_MS: u64 = 4 * HOUR_MS;
+pub const DELAY_NOTIFICATION_AGE_MS: u64 = 4 * HOUR_MS;
 
 /// Retry delay in milliseconds for a DSN that could not be queued or delivered.
-pub const NOTICE_RETRY_MS: u64 = 30_000;
+pub const DSN_RETRY_DELAY_MS: u64 = 30_000;
 
 /// Milliseconds for which a group remembers the sender behind a short SRS address, from the last message that used it.
-pub const STORED_SENDER_MS: u64 = 23 * 24 * HOUR_MS;
+pub const STORED_SENDER_TTL_MS: u64 = 23 * 24 * HOUR_MS;
 
 /// Milliseconds over which `recipients_per_hour` is counted.
 pub const ALLOWANCE_HOUR_MS: u64 = HOUR_MS;
@@ -264,7 +264,7 @@ pub const ALLOWANCE_DAY_MS: u64 = 24 * HOUR_MS;
 pub const HELD_ALLOWANCES_MAX: u32 = 10;
 
 /// Identical messages that a recipient's group remembers, to deduplicate attempts that are still queued.
-pub const KNOWN_MAX: usize = 16;
+pub const DEDUP_HISTORY_MAX: usize = 16;
 
 /// Longest reverse or forward path, or Message-ID, that a queued delivery keeps, in bytes.
 pub const PATH_BYTES_MAX: usize = 1 << 10;
@@ -274,10 +274,10 @@ pub const CLOSES_PER_COMMAND: usize = 1_000;
 
 /// Pending closes per group. Beyond this the oldest deliveries stay open for the whole window, so a message that is deliberately
 /// sent again counts as a duplicate.
-pub const CLOSES_WAITING_MAX: usize = 50_000;
+pub const PENDING_CLOSES_MAX: usize = 50_000;
 
 /// Interval at which deliveries are closed.
-pub const CLOSE_EVERY: Duration = Duration::from_secs(1);
+pub const CLOSE_INTERVAL: Duration = Duration::from_secs(1);
 
 const HOUR_MS: u64 = 3_600_000;
 
@@ -288,49 +288,49 @@ pub const PIECES_IN_FLIGHT: usize = 3;
 pub const PIECES_READ_AHEAD: usize = 2;
 
 /// Timeout for one command. SMTP answers the end of data within 30 s (RFC 5321 allows ten minutes, but clients do not wait).
-pub const COMMAND_WITHIN: Duration = Duration::from_secs(20);
+pub const COMMAND_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Timeout for one command or body piece of a multi-group transaction that may be queued. An unreachable group must leave time to
 /// queue in another one.
-pub const DIRECT_WITHIN: Duration = Duration::from_secs(8);
+pub const DIRECT_DELIVERY_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// Timeout for queueing in one group. Two groups are tried.
-pub const ENQUEUE_WITHIN: Duration = Duration::from_secs(4);
+pub const ENQUEUE_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Timeout for one query or one body piece.
-pub const READ_WITHIN: Duration = Duration::from_secs(10);
+pub const READ_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Timeout for the check of an account, or of all bodies of a group.
-pub const CHECK_WITHIN: Duration = Duration::from_secs(90);
+pub const CHECK_TIMEOUT: Duration = Duration::from_secs(90);
 /// Accounts of one group whose sizes are read at once for an administrator.
-pub const USAGES_AT_ONCE: usize = 4;
+pub const USAGE_QUERY_CONCURRENCY: usize = 4;
 
 /// Timeout for the `\Recent` claim of a SELECT. After a timeout the messages are recent in a later session.
-pub const RECENT_WITHIN: Duration = Duration::from_secs(2);
+pub const RECENT_CLAIM_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Interval at which a session renews its maildrop lock.
-pub const MAILDROP_RENEW: Duration = Duration::from_secs(5);
+pub const MAILDROP_RENEW_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Interval at which a leader checks its groups for due work.
-pub const SWEEP_EVERY: Duration = Duration::from_secs(60);
+pub const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Consecutive sweeps of one group before moving to the next. Also limits consecutive commands that erase its removed accounts.
-pub const SWEEPS_PER_TURN: usize = 50;
+pub const SWEEPS_PER_YIELD: usize = 50;
 
 /// How long a DELETE runs sweeps of previously deleted mailboxes, if those mailboxes fill the account's retention allowance.
-pub const DELETE_SWEEPS_WITHIN: Duration = Duration::from_secs(20);
+pub const DELETE_SWEEP_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Maximum findings that a check records.
 pub const FINDINGS_MAX: usize = 100;
 
 /// Rows that a check of an account, or of all bodies of a group, holds in memory at once.
-pub const CHECKED_ROWS: usize = 1_024;
+pub const CHECK_BATCH_ROWS: usize = 1_024;
 
 /// Groups that are tried for queueing a failed delivery.
-pub const SOURCES_TRIED: usize = 2;
+pub const ENQUEUE_GROUPS_MAX: usize = 2;
 
-const _: () = assert!(2 * MAILDROP_RENEW.as_millis() < MAILDROP_LEASE_MS as u128);
-const _: () = assert!(COMMAND_WITHIN.as_secs() < 30);
+const _: () = assert!(2 * MAILDROP_RENEW_INTERVAL.as_millis() < MAILDROP_LEASE_MS as u128);
+const _: () = assert!(COMMAND_TIMEOUT.as_secs() < 30);
 const _: () = assert!(PIECE_BYTES + PIECE_OVERHEAD_MAX <= BLOB_BYTES_MAX);
 const _: () = assert!(MESSAGE_BYTES_MAX < u32::MAX as u64 - PREFIX_BYTES_MAX as u64);
 const _: () = assert!(2 * MESSAGE_BYTES_MAX + 2 + PREFIX_BYTES_MAX as u64 <= u32::MAX as u64);
@@ -349,53 +349,69 @@ const _: () = assert!(QUEUE_PAGE <= QUEUED_PER_COMMAND && QUEUED_PER_COMMAND * 6
 // One claim can take the largest row, and one command settles all that one claim has taken.
 const _: () =
     assert!(OUTBOUND_ROW_RECIPIENTS_MAX <= OUTBOUND_ROWS_PER_COMMAND && QUEUE_PAGE <= OUTBOUND_ROWS_PER_COMMAND);
-const _: () = assert!(OUTBOUND_ROWS_PER_COMMAND * (LAST_WORDS_BYTES_MAX + 512) <= PAYLOAD_BYTES_MAX);
-const _: () = assert!(OUTBOUND_RETRY_MS_MAX < DELAY_TOLD_AFTER_MS && DELAY_TOLD_AFTER_MS < QUEUED_MS);
+const _: () = assert!(OUTBOUND_ROWS_PER_COMMAND * (REMOTE_REPLY_BYTES_MAX + 512) <= PAYLOAD_BYTES_MAX);
+const _: () =
+    assert!(OUTBOUND_RETRY_MS_MAX < DELAY_NOTIFICATION_AGE_MS && DELAY_NOTIFICATION_AGE_MS < QUEUE_LIFETIME_MS);
 // The timeouts cover the upload of the last piece, the delivery, and queueing in two groups.
-const _: () = assert!(2 * DIRECT_WITHIN.as_secs() + 2 * ENQUEUE_WITHIN.as_secs() < 28);
-const _: () = assert!(QUEUED_MS < EPISODE_MS && REDELIVERY_MS < EPISODE_MS);
+const _: () = assert!(2 * DIRECT_DELIVERY_TIMEOUT.as_secs() + 2 * ENQUEUE_TIMEOUT.as_secs() < 28);
+const _: () = assert!(QUEUE_LIFETIME_MS < QUEUED_DEDUP_RETENTION_MS && DEDUP_WINDOW_MS < QUEUED_DEDUP_RETENTION_MS);
 const _: () = assert!(UID_RANGES_MAX * 10 + KEYWORDS_PER_MESSAGE * 132 + 1_024 <= PAYLOAD_BYTES_MAX);
 const _: () = assert!(MESSAGES_PER_APPEND * APPEND_ITEM_BYTES <= APPEND_BYTES_MAX / 2);
 const _: () = assert!(STRUCTURE_BYTES_MAX + KEYWORDS_PER_MESSAGE * 132 + APPEND_ITEM_BYTES <= APPEND_BYTES_MAX);
 const _: () = assert!(PIECES_MAX * PIECE_RECORD_BYTES <= PAYLOAD_BYTES_MAX);
 const _: () = assert!(CLOSES_PER_COMMAND * 64 <= PAYLOAD_BYTES_MAX);
-const _: () = assert!(CLOSES_PER_COMMAND <= CLOSES_WAITING_MAX);
+const _: () = assert!(CLOSES_PER_COMMAND <= PENDING_CLOSES_MAX);
 const _: () = assert!(MESSAGES_PER_COPY as u64 <= MESSAGES_PER_MAILBOX && MESSAGES_PER_MAILBOX <= MESSAGES_PER_ACCOUNT);
-const _: () = assert!(MESSAGES_PER_COPY as u64 * CHARGED_BYTES_MIN <= KEPT_BYTES_MIN);
-const _: () = assert!(KEPT_FIELDS_MESSAGE_BYTES_MAX <= DETAILS_BYTES);
+const _: () = assert!(MESSAGES_PER_COPY as u64 * CHARGED_BYTES_MIN <= RETENTION_BYTES_MIN);
+const _: () = assert!(FIELD_CACHE_MESSAGE_BYTES_MAX <= DETAILS_BYTES);
 // The fields of an expunged message are gone within a day.
-const _: () = assert!(KEPT_BODY_MS / 1_000 + KEPT_FIELDS_FOR.as_secs() + 2 * SWEEP_EVERY.as_secs() < 24 * 3_600);
+const _: () =
+    assert!(EXPUNGED_BODY_RETENTION_MS / 1_000 + FIELD_CACHE_TTL.as_secs() + 2 * SWEEP_INTERVAL.as_secs() < 24 * 3_600);
 // Every account retains enough tombstones for a whole page of expunges.
-const _: () = assert!(PAGE_ROWS as u64 <= KEPT_BYTES_MIN / ALLOWANCE_PER_TOMBSTONE_BYTES);
+const _: () = assert!(PAGE_ROWS as u64 <= RETENTION_BYTES_MIN / ALLOWANCE_PER_TOMBSTONE_BYTES);
 const _: () = assert!(DETAILS_PER_QUERY <= MESSAGES_PER_APPEND);
 const _: () = assert!(
     STRUCTURE_BYTES_MAX + PREFIX_BYTES_MAX + KEYWORDS_PER_MESSAGE * 132 + APPEND_ITEM_BYTES <= APPEND_BYTES_MAX
 );
-const _: () = assert!(KEPT_BODY_MS < TOMBSTONE_MS);
+const _: () = assert!(EXPUNGED_BODY_RETENTION_MS < TOMBSTONE_TTL_MS);
 const _: () = assert!(MESSAGES_PER_COMMAND <= MESSAGES_PER_COPY);
-const _: () = assert!(KEPT_VIEW_MESSAGES_MIN <= SAVED_VIEW_MESSAGES_MIN);
-const _: () = assert!(KEPT_VIEW_MESSAGES_MIN <= PAGE_ROWS && MESSAGES_PER_MAILBOX <= KEPT_VIEWS_MESSAGES_MAX as u64);
+const _: () = assert!(LIST_CACHE_ENTRY_MESSAGES_MIN <= SAVED_VIEW_MESSAGES_MIN);
+const _: () =
+    assert!(LIST_CACHE_ENTRY_MESSAGES_MIN <= PAGE_ROWS && MESSAGES_PER_MAILBOX <= LIST_CACHE_MESSAGES_MAX as u64);
 
 mail_model::limits_table!("mailstore":
-    PIECES_MAX, PREFIX_BYTES_MAX, STRUCTURE_BYTES_MAX, THREAD_KEYS_MAX, RECIPIENTS_PER_COMMAND,
-    MESSAGES_PER_COMMAND, MESSAGES_PER_COPY, MESSAGES_PER_APPEND, APPEND_BYTES_MAX, APPEND_ITEM_BYTES,
-    MESSAGES_PER_MAILBOX, MESSAGES_PER_ACCOUNT, CHARGED_BYTES_MIN, OVERDRAFT_TIMES, KEPT_BYTES_MIN, KEPT_BYTES_WITHOUT_QUOTA,
+    PIECES_MAX, PREFIX_BYTES_MAX, STRUCTURE_BYTES_MAX, THREAD_KEYS_MAX, RECIPIENTS_PER_COMMAND, MESSAGES_PER_COMMAND,
+    MESSAGES_PER_COPY, MESSAGES_PER_APPEND, APPEND_BYTES_MAX, APPEND_ITEM_BYTES, MESSAGES_PER_MAILBOX,
+    MESSAGES_PER_ACCOUNT, CHARGED_BYTES_MIN, OVERDRAFT_FACTOR as "OVERDRAFT_TIMES",
+    RETENTION_BYTES_MIN as "KEPT_BYTES_MIN", RETENTION_BYTES_WITHOUT_QUOTA as "KEPT_BYTES_WITHOUT_QUOTA",
     APPENDS_IN_FLIGHT, APPEND_BYTES_IN_FLIGHT, UID_RANGES_MAX, MAILBOXES_MAX, SUBSCRIPTIONS_MAX, KEYWORDS_PER_MAILBOX,
-    KEYWORDS_PER_MESSAGE, UIDL_BYTES_MAX, NUMBERS_SKIPPED, PAGE_ROWS, LOADS_AT_ONCE, KEPT_VIEW_MESSAGES_MIN, KEPT_VIEWS_MESSAGES_MAX,
-    SAVED_VIEW_MESSAGES_MIN, SAVED_VIEW_CHANGED_PART, SAVED_VIEWS_MAX, CATCH_UP_PAGES, DETAILS_PER_QUERY, DETAILS_PER_READ, DETAILS_BYTES, SWEEP_ROWS, ERASED_ROWS, KEPT_BODY_MS, TOMBSTONE_MS,
-    UPLOAD_IDLE_MS, MAILDROP_LEASE_MS, REDELIVERY_MS, QUEUED_MS, EPISODE_MS, QUEUE_RETRY_MS_MIN, QUEUE_RETRY_MS_MAX,
-    QUEUE_PAGE, QUEUE_COUNT_MAX, QUEUED_PER_COMMAND, KNOWN_MAX, PATH_BYTES_MAX, CLOSES_PER_COMMAND, CLOSES_WAITING_MAX,
-    CLOSE_EVERY, PIECES_IN_FLIGHT, PIECES_READ_AHEAD, COMMAND_WITHIN, DIRECT_WITHIN, ENQUEUE_WITHIN, READ_WITHIN,
-    CHECK_WITHIN, USAGES_AT_ONCE, RECENT_WITHIN, MAILDROP_RENEW, SWEEP_EVERY, SWEEPS_PER_TURN, FINDINGS_MAX, CHECKED_ROWS,
-    ENTRIES_PER_ACCOUNT, METADATA_BYTES_MAX,
-    DELETED_QUOTA_TIMES, DELETED_BYTES_WITHOUT_QUOTA, DELETIONS_PER_PAGE, COPIES_LOOKS_MAX,
-    RESTORE_STEP_BYTES, RESTORE_READ_BYTES, RESTORED_PERCENT_MAX, RESTORE_TRIES, RESTORE_PAUSE, RESTORED_ROW_BYTES,
-    SOURCES_TRIED, LIST_CHUNK_MESSAGES, LIST_KEYWORDS_COMPARED, CATCH_UP_PART,
-    KEPT_FIELDS_BYTES_MAX, KEPT_FIELD_LIST_BYTES_MAX, KEPT_FIELD_LISTS_MAX, KEPT_FIELDS_MESSAGE_BYTES_MAX,
-    KEPT_FIELDS_OVERHEAD_BYTES, KEPT_FIELDS_FOR,
-    ALLOWANCE_PER_TOMBSTONE_BYTES, REPLY_SLOTS, SENT_ROOM_QUOTA_PART, SENT_ROOM_BYTES_MIN, DELETE_SWEEPS_WITHIN,
-    OUTBOUND_RECIPIENTS_MAX, OUTBOUND_ROW_RECIPIENTS_MAX, OUTBOUND_ROWS_PER_COMMAND, OUTBOUND_PREFIX_BYTES_MAX, LAST_WORDS_BYTES_MAX,
-    CLAIM_MS, OUTBOUND_RETRY_MS_MIN, OUTBOUND_RETRY_MS_MAX, DELAY_TOLD_AFTER_MS, NOTICE_RETRY_MS,
-    STORED_SENDER_MS, ALLOWANCE_HOUR_MS, ALLOWANCE_DAY_MS,
-    HELD_ALLOWANCES_MAX,
+    KEYWORDS_PER_MESSAGE, UIDL_BYTES_MAX, RECOVERY_COUNTER_SKIP as "NUMBERS_SKIPPED", PAGE_ROWS,
+    LOAD_CONCURRENCY as "LOADS_AT_ONCE", LIST_CACHE_ENTRY_MESSAGES_MIN as "KEPT_VIEW_MESSAGES_MIN",
+    LIST_CACHE_MESSAGES_MAX as "KEPT_VIEWS_MESSAGES_MAX", SAVED_VIEW_MESSAGES_MIN,
+    SAVED_VIEW_REWRITE_DIVISOR as "SAVED_VIEW_CHANGED_PART", SAVED_VIEWS_MAX, CATCH_UP_PAGES, DETAILS_PER_QUERY,
+    DETAILS_PER_READ, DETAILS_BYTES, SWEEP_ROWS, ERASE_BATCH_ROWS as "ERASED_ROWS",
+    EXPUNGED_BODY_RETENTION_MS as "KEPT_BODY_MS", TOMBSTONE_TTL_MS as "TOMBSTONE_MS",
+    UPLOAD_IDLE_TIMEOUT_MS as "UPLOAD_IDLE_MS", MAILDROP_LEASE_MS, DEDUP_WINDOW_MS as "REDELIVERY_MS",
+    QUEUE_LIFETIME_MS as "QUEUED_MS", QUEUED_DEDUP_RETENTION_MS as "EPISODE_MS", QUEUE_RETRY_MS_MIN, QUEUE_RETRY_MS_MAX,
+    QUEUE_PAGE, QUEUE_COUNT_MAX, QUEUED_PER_COMMAND, DEDUP_HISTORY_MAX as "KNOWN_MAX", PATH_BYTES_MAX,
+    CLOSES_PER_COMMAND, PENDING_CLOSES_MAX as "CLOSES_WAITING_MAX", CLOSE_INTERVAL as "CLOSE_EVERY", PIECES_IN_FLIGHT,
+    PIECES_READ_AHEAD, COMMAND_TIMEOUT as "COMMAND_WITHIN", DIRECT_DELIVERY_TIMEOUT as "DIRECT_WITHIN",
+    ENQUEUE_TIMEOUT as "ENQUEUE_WITHIN", READ_TIMEOUT as "READ_WITHIN", CHECK_TIMEOUT as "CHECK_WITHIN",
+    USAGE_QUERY_CONCURRENCY as "USAGES_AT_ONCE", RECENT_CLAIM_TIMEOUT as "RECENT_WITHIN",
+    MAILDROP_RENEW_INTERVAL as "MAILDROP_RENEW", SWEEP_INTERVAL as "SWEEP_EVERY", SWEEPS_PER_YIELD as "SWEEPS_PER_TURN",
+    FINDINGS_MAX, CHECK_BATCH_ROWS as "CHECKED_ROWS", ENTRIES_PER_ACCOUNT, METADATA_BYTES_MAX,
+    UNDELETE_QUOTA_FACTOR as "DELETED_QUOTA_TIMES", DELETED_BYTES_WITHOUT_QUOTA, DELETIONS_PER_PAGE,
+    COPY_SCAN_PASSES_MAX as "COPIES_LOOKS_MAX", RESTORE_STEP_BYTES, RESTORE_READ_BYTES, RESTORED_PERCENT_MAX,
+    RESTORE_ATTEMPTS_MAX as "RESTORE_TRIES", RESTORE_RETRY_DELAY as "RESTORE_PAUSE", RESTORED_ROW_BYTES,
+    ENQUEUE_GROUPS_MAX as "SOURCES_TRIED", LIST_CHUNK_MESSAGES, LIST_KEYWORD_LOOKBACK as "LIST_KEYWORDS_COMPARED",
+    CATCH_UP_DIVISOR as "CATCH_UP_PART", FIELD_CACHE_BYTES_MAX as "KEPT_FIELDS_BYTES_MAX",
+    FIELD_CACHE_LIST_BYTES_MAX as "KEPT_FIELD_LIST_BYTES_MAX", FIELD_CACHE_LISTS_MAX as "KEPT_FIELD_LISTS_MAX",
+    FIELD_CACHE_MESSAGE_BYTES_MAX as "KEPT_FIELDS_MESSAGE_BYTES_MAX",
+    FIELD_CACHE_OVERHEAD_BYTES as "KEPT_FIELDS_OVERHEAD_BYTES", FIELD_CACHE_TTL as "KEPT_FIELDS_FOR",
+    ALLOWANCE_PER_TOMBSTONE_BYTES, REPLY_SLOTS, SENT_ALLOWANCE_QUOTA_DIVISOR as "SENT_ROOM_QUOTA_PART",
+    SENT_ALLOWANCE_BYTES_MIN as "SENT_ROOM_BYTES_MIN", DELETE_SWEEP_TIMEOUT as "DELETE_SWEEPS_WITHIN",
+    OUTBOUND_RECIPIENTS_MAX, OUTBOUND_ROW_RECIPIENTS_MAX, OUTBOUND_ROWS_PER_COMMAND, OUTBOUND_PREFIX_BYTES_MAX,
+    REMOTE_REPLY_BYTES_MAX as "LAST_WORDS_BYTES_MAX", CLAIM_LEASE_MS as "CLAIM_MS", OUTBOUND_RETRY_MS_MIN,
+    OUTBOUND_RETRY_MS_MAX, DELAY_NOTIFICATION_AGE_MS as "DELAY_TOLD_AFTER_MS", DSN_RETRY_DELAY_MS as "NOTICE_RETRY_MS",
+    STORED_SENDER_TTL_MS as "STORED_SENDER_MS", ALLOWANCE_HOUR_MS, ALLOWANCE_DAY_MS, HELD_ALLOWANCES_MAX,
 );

@@ -16,20 +16,20 @@ use crate::rows::{Failure, Rows, WriteBuffer};
 pub struct MailMachine;
 
 impl StateMachine for MailMachine {
-    fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt, payload: &[u8]) -> Result<Vec<u8>, ShelfError> {
-        let mut work = WriteBuffer::new(txn, *at);
+    fn apply(&self, txn: &mut StateTxn<'_>, applied_at: &AppliedAt, payload: &[u8]) -> Result<Vec<u8>, ShelfError> {
+        let mut buffer = WriteBuffer::new(txn, *applied_at);
         let outcome = match codec::decode::<AnyCommand>("command", payload) {
-            Ok(command) if command.level() <= at.level => command.apply(&mut work),
+            Ok(command) if command.level() <= applied_at.level => command.apply(&mut buffer),
             // No leader accepts a command above its group's level.
             Ok(_) | Err(_) => Err(Rejection::Malformed.into()),
         };
         match outcome {
             Ok(reply) => {
-                work.commit();
+                buffer.commit();
                 Ok(reply)
             }
             Err(Failure::Rejected(rejection)) => {
-                work.discard();
+                buffer.discard();
                 Ok(rejected(rejection))
             }
             Err(Failure::Shelf(error)) => Err(error),
@@ -37,7 +37,7 @@ impl StateMachine for MailMachine {
     }
 
     /// An undecodable command counts as growth: `apply` rejects it, but its entry still takes space.
-    fn grows(&self, payload: &[u8]) -> bool {
+    fn increases_disk_usage(&self, payload: &[u8]) -> bool {
         codec::decode::<AnyCommand>("command", payload).map_or(true, |command| command.uses_more_space())
     }
 
@@ -65,7 +65,7 @@ impl StateMachine for MailMachine {
         Ok(live)
     }
 
-    fn first_after_recovery(&self, _: ReplicaId) -> Option<Bytes> {
+    fn first_command_after_recovery(&self, _: ReplicaId) -> Option<Bytes> {
         Some(codec::encode(&AnyCommand::from(ResumeAfterRecovery)).into())
     }
 }

@@ -66,41 +66,45 @@ pub(crate) trait Rows {
     fn visit(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError>;
 
     /// The bytes of several rows, in the order of `keys`.
-    fn many(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
+    fn multi_get_bytes(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
         keys.iter().map(|key| self.bytes(key)).collect()
     }
 
     /// Like `multi_get_bytes`, for mostly adjacent rows in any order. One scan is much cheaper than a point lookup per key. Falls
     /// back to point lookups if too many other rows lie between the keys.
-    fn neighbours(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
+    fn get_adjacent(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
         // A single row may be cached in memory, whereas a scan always reads the database.
         if let [key] = keys {
             return Ok(vec![self.bytes(key)?]);
         }
-        let mut wanted: Vec<(&Vec<u8>, usize)> = keys.iter().zip(0..).collect();
-        wanted.sort_unstable();
-        let (Some((first, _)), Some((last, _))) = (wanted.first(), wanted.last()) else {
+        let mut sorted_keys: Vec<(&Vec<u8>, usize)> = keys.iter().zip(0..).collect();
+        sorted_keys.sort_unstable();
+        let (Some((first, _)), Some((last, _))) = (sorted_keys.first(), sorted_keys.last()) else {
             return Ok(Vec::new());
         };
         let range = KeyRange::new(first.as_slice(), [last.as_slice(), &[0]].concat());
-        let (mut found, mut others) = (vec![None; keys.len()], 0);
-        let mut left = wanted.iter().peekable();
+        let (mut found, mut skipped_rows) = (vec![None; keys.len()], 0);
+        let mut pending_keys = sorted_keys.iter().peekable();
         self.visit(&range, &mut |key, value| {
-            while left.next_if(|(wanted, _)| wanted.as_slice() < key).is_some() {}
-            others += usize::from(left.peek().is_none_or(|(wanted, _)| *wanted != key));
-            while let Some((_, at)) = left.next_if(|(wanted, _)| *wanted == key) {
-                found[*at] = Some(Bytes::copy_from_slice(value));
+            while pending_keys
+                .next_if(|(sorted_keys, _)| sorted_keys.as_slice() < key)
+                .is_some()
+            {}
+            skipped_rows += usize::from(pending_keys.peek().is_none_or(|(sorted_keys, _)| *sorted_keys != key));
+            while let Some((_, position)) = pending_keys.next_if(|(sorted_keys, _)| *sorted_keys == key) {
+                found[*position] = Some(Bytes::copy_from_slice(value));
             }
-            if others <= keys.len() / 2 {
+            if skipped_rows <= keys.len() / 2 {
                 ControlFlow::Continue(())
             } else {
                 ControlFlow::Break(())
             }
         })?;
-        if others > keys.len() / 2 {
-            let (rest, places): (Vec<_>, Vec<_>) = left.map(|(key, at)| ((*key).clone(), *at)).unzip();
-            for (at, row) in places.into_iter().zip(self.many(&rest)?) {
-                found[at] = row;
+        if skipped_rows > keys.len() / 2 {
+            let (remaining_keys, positions): (Vec<_>, Vec<_>) =
+                pending_keys.map(|(key, position)| ((*key).clone(), *position)).unzip();
+            for (position, row) in positions.into_iter().zip(self.multi_get_bytes(&remaining_keys)?) {
+                found[position] = row;
             }
         }
         Ok(found)
@@ -135,7 +139,7 @@ impl Rows for StateView {
         self.scan(range, visit)
     }
 
-    fn many(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
+    fn multi_get_bytes(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
         self.multi_get(keys)
     }
 }
@@ -152,10 +156,10 @@ fn collect(rows: &mut Vec<Row>, limit: usize, key: &[u8], value: &[u8]) -> Contr
 /// The write buffer of one command.
 pub(crate) struct WriteBuffer<'t, 'v> {
     txn: &'t mut StateTxn<'v>,
-    at: AppliedAt,
+    applied_at: AppliedAt,
     /// `None` marks a deleted row.
-    changed: BTreeMap<Vec<u8>, Option<Bytes>>,
-    freed: Vec<LogIndex>,
+    changed_rows: BTreeMap<Vec<u8>, Option<Bytes>>,
+    freed_blobs: Vec<LogIndex>,
     events: Vec<(u64, Vec<u8>)>,
     blob_adopted: bool,
 }
@@ -164,9 +168,9 @@ impl<'t, 'v> WriteBuffer<'t, 'v> {
     pub(crate) fn new(txn: &'t mut StateTxn<'v>, at: AppliedAt) -> Self {
         Self {
             txn,
-            at,
-            changed: BTreeMap::new(),
-            freed: Vec::new(),
+            applied_at: at,
+            changed_rows: BTreeMap::new(),
+            freed_blobs: Vec::new(),
             events: Vec::new(),
             blob_adopted: false,
         }
@@ -174,30 +178,30 @@ impl<'t, 'v> WriteBuffer<'t, 'v> {
 
     /// Timestamp of the command's log entry, in milliseconds since 1970.
     pub(crate) fn now_ms(&self) -> u64 {
-        self.at.log_time_ms
+        self.applied_at.log_time_ms
     }
 
     /// The level at which the command is applied.
     pub(crate) fn level(&self) -> Level {
-        self.at.level
+        self.applied_at.level
     }
 
     /// The entry being applied.
     pub(crate) fn index(&self) -> LogIndex {
-        self.at.index
+        self.applied_at.index
     }
 
     /// Takes ownership of this entry's blob. Returns `None` if the entry carries no blob or the blob was already adopted.
     pub(crate) fn adopt_blob(&mut self) -> Option<LogIndex> {
-        let there = self.at.blob_len.is_some() && !self.blob_adopted;
-        there.then(|| {
+        let is_available = self.applied_at.blob_len.is_some() && !self.blob_adopted;
+        is_available.then(|| {
             self.blob_adopted = true;
-            self.at.index
+            self.applied_at.index
         })
     }
 
     pub(crate) fn put_bytes(&mut self, key: Vec<u8>, value: impl Into<Bytes>) {
-        self.changed.insert(key, Some(value.into()));
+        self.changed_rows.insert(key, Some(value.into()));
     }
 
     pub(crate) fn put<T: Encode<()>>(&mut self, key: Vec<u8>, row: &T) {
@@ -205,11 +209,11 @@ impl<'t, 'v> WriteBuffer<'t, 'v> {
     }
 
     pub(crate) fn delete(&mut self, key: Vec<u8>) {
-        self.changed.insert(key, None);
+        self.changed_rows.insert(key, None);
     }
 
     pub(crate) fn free_blob(&mut self, blob: LogIndex) {
-        self.freed.push(blob);
+        self.freed_blobs.push(blob);
     }
 
     pub(crate) fn emit(&mut self, topic: u64, event: Vec<u8>) {
@@ -218,33 +222,33 @@ impl<'t, 'v> WriteBuffer<'t, 'v> {
 
     /// Commits all changes to the transaction.
     pub(crate) fn commit(self) {
-        for (key, value) in self.changed {
+        for (key, value) in self.changed_rows {
             match value {
                 Some(value) => self.txn.put(key, value),
                 None => self.txn.delete(key),
             }
         }
-        self.freed.into_iter().for_each(|blob| self.txn.free_blob(blob));
+        self.freed_blobs.into_iter().for_each(|blob| self.txn.free_blob(blob));
         for (topic, event) in self.events {
             self.txn.emit(topic, event);
         }
-        if self.at.blob_len.is_some() && !self.blob_adopted {
-            self.txn.free_blob(self.at.index);
+        if self.applied_at.blob_len.is_some() && !self.blob_adopted {
+            self.txn.free_blob(self.applied_at.index);
         }
     }
 
     /// Discards all changes, and frees the blob that came with the command.
     pub(crate) fn discard(self) {
-        if self.at.blob_len.is_some() {
-            self.txn.free_blob(self.at.index);
+        if self.applied_at.blob_len.is_some() {
+            self.txn.free_blob(self.applied_at.index);
         }
     }
 }
 
 impl Rows for WriteBuffer<'_, '_> {
     fn bytes(&self, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        match self.changed.get(key) {
-            Some(own) => Ok(own.clone()),
+        match self.changed_rows.get(key) {
+            Some(buffered_value) => Ok(buffered_value.clone()),
             None => self.txn.get(key),
         }
     }
@@ -253,19 +257,20 @@ impl Rows for WriteBuffer<'_, '_> {
         if limit == 0 || range.to.as_ref().is_some_and(|to| *to <= range.from) {
             return Ok(Vec::new());
         }
-        let own = self.changed.range(range.from.clone()..);
-        let own = own.take_while(|(key, _)| range.to.as_ref().is_none_or(|to| *key < to));
-        let own: BTreeMap<_, _> = own.collect();
-        let hidden = own.values().filter(|value| value.is_none()).count();
-        let mut stored = Vec::new();
-        let wanted = limit.saturating_add(hidden);
-        self.txn
-            .scan(range, &mut |key, value| collect(&mut stored, wanted, key, value))?;
-        if own.is_empty() {
-            return Ok(stored);
+        let buffered_rows = self.changed_rows.range(range.from.clone()..);
+        let buffered_rows = buffered_rows.take_while(|(key, _)| range.to.as_ref().is_none_or(|to| *key < to));
+        let buffered_rows: BTreeMap<_, _> = buffered_rows.collect();
+        let deleted_count = buffered_rows.values().filter(|value| value.is_none()).count();
+        let mut stored_rows = Vec::new();
+        let scan_limit = limit.saturating_add(deleted_count);
+        self.txn.scan(range, &mut |key, value| {
+            collect(&mut stored_rows, scan_limit, key, value)
+        })?;
+        if buffered_rows.is_empty() {
+            return Ok(stored_rows);
         }
-        let mut merged: BTreeMap<Vec<u8>, Bytes> = stored.into_iter().collect();
-        for (key, value) in own {
+        let mut merged: BTreeMap<Vec<u8>, Bytes> = stored_rows.into_iter().collect();
+        for (key, value) in buffered_rows {
             match value {
                 Some(value) => merged.insert(key.clone(), value.clone()),
                 None => merged.remove(key),
@@ -290,7 +295,7 @@ mod tests {
     use crate::testing::{ONE, Replica};
 
     #[test]
-    fn neighbours_matches_point_lookups() {
+    fn get_adjacent_matches_point_lookups() {
         let mut replica = Replica::new(ONE);
         replica.applied = 1;
         let key = |number: u8| vec![0xEE, number];
@@ -298,12 +303,12 @@ mod tests {
             replica.damage(key(number), Some(vec![number; 3]));
         }
         let view = replica.view();
-        let side_by_side: Vec<_> = (0..20).map(key).collect();
+        let adjacent_keys: Vec<_> = (0..20).map(key).collect();
         let out_of_order = [7, 5, 6, 5, 3, 9, 8].map(key).to_vec();
         let far_apart = [0, 1, 2, 90, 19, 150, 199, 240].map(key).to_vec();
-        for keys in [side_by_side, out_of_order, far_apart, vec![key(3)], Vec::new()] {
-            let found = view.neighbours(&keys).unwrap();
-            assert_eq!(found, view.many(&keys).unwrap(), "{keys:?}");
+        for keys in [adjacent_keys, out_of_order, far_apart, vec![key(3)], Vec::new()] {
+            let found = view.get_adjacent(&keys).unwrap();
+            assert_eq!(found, view.multi_get_bytes(&keys).unwrap(), "{keys:?}");
             assert!(keys.len() < 2 || found.iter().any(Option::is_some));
         }
     }

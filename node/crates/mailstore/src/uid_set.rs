@@ -22,7 +22,7 @@ pub struct UidRange {
 impl UidSet {
     /// Builds a set from ranges in any order. A reversed range is normalized, since IMAP allows those.
     #[must_use]
-    pub fn of_ranges(ranges: impl IntoIterator<Item = (Uid, Uid)>) -> Self {
+    pub fn from_ranges(ranges: impl IntoIterator<Item = (Uid, Uid)>) -> Self {
         let normalized = ranges.into_iter().map(|(a, b)| UidRange {
             first: a.min(b),
             last: a.max(b),
@@ -32,8 +32,8 @@ impl UidSet {
         let mut merged: Vec<UidRange> = Vec::with_capacity(ranges.len());
         for range in ranges {
             match merged.last_mut() {
-                Some(before) if range.first.get() <= before.last.get().saturating_add(1) => {
-                    before.last = before.last.max(range.last);
+                Some(previous) if range.first.get() <= previous.last.get().saturating_add(1) => {
+                    previous.last = previous.last.max(range.last);
                 }
                 _ => merged.push(range),
             }
@@ -62,20 +62,20 @@ impl UidSet {
     /// Whether the set contains `uid`.
     #[must_use]
     pub fn contains(&self, uid: Uid) -> bool {
-        let at = self.0.partition_point(|range| range.last < uid);
-        self.0.get(at).is_some_and(|range| range.first <= uid)
+        let index = self.0.partition_point(|range| range.last < uid);
+        self.0.get(index).is_some_and(|range| range.first <= uid)
     }
 
     /// Whether the ranges ascend and none is reversed. Decoding does not check that.
     pub(crate) fn is_valid(&self) -> bool {
-        let each = self.0.iter().all(|range| range.first <= range.last);
-        each && self.0.windows(2).all(|pair| pair[0].last < pair[1].first)
+        let is_each_ordered = self.0.iter().all(|range| range.first <= range.last);
+        is_each_ordered && self.0.windows(2).all(|pair| pair[0].last < pair[1].first)
     }
 }
 
 impl FromIterator<Uid> for UidSet {
     fn from_iter<I: IntoIterator<Item = Uid>>(uids: I) -> Self {
-        Self::of_ranges(uids.into_iter().map(|uid| (uid, uid)))
+        Self::from_ranges(uids.into_iter().map(|uid| (uid, uid)))
     }
 }
 
@@ -89,7 +89,7 @@ mod tests {
 
     #[test]
     fn ranges_are_sorted_normalized_and_merged() {
-        let set = UidSet::of_ranges([(uid(9), uid(7)), (uid(1), uid(2)), (uid(3), uid(4)), (uid(8), uid(12))]);
+        let set = UidSet::from_ranges([(uid(9), uid(7)), (uid(1), uid(2)), (uid(3), uid(4)), (uid(8), uid(12))]);
         let ranges: Vec<_> = set.ranges().iter().map(|r| (r.first.get(), r.last.get())).collect();
         assert_eq!(ranges, [(1, 4), (7, 12)]);
         assert!(set.is_valid() && set.contains(uid(4)) && !set.contains(uid(5)) && set.contains(uid(12)));

@@ -19,7 +19,7 @@ use mail_model::{GroupId, NodeId, ShelfId};
 
 use crate::assignment::{Assignment, Groups, ReplicaPlace};
 use crate::leaders::leader_of;
-use crate::limits::NODES_APART_PERCENT_MAX;
+use crate::limits::NODE_IMBALANCE_PERCENT_MAX;
 use crate::required_moves::{Move, MoveReason, Neighbours, PlacementView, ShelfUse};
 use crate::sites::{ShelfSite, price};
 
@@ -36,7 +36,7 @@ pub(crate) struct Balance<'a> {
     targets: BTreeSet<PricedShelf>,
     /// Shelves whose replicas found no better location. They are retried after all other shelves. Otherwise the shelves of a
     /// small rack, which keep the highest price, would be searched before every move.
-    stuck: BTreeSet<ShelfId>,
+    stuck_shelves: BTreeSet<ShelfId>,
     is_system_group_spread: bool,
 }
 
@@ -58,8 +58,8 @@ struct PricedShelf {
 impl PricedShelf {
     /// Whether a move from this shelf to `target` is worth its cost.
     fn is_worth_moving_to(&self, target: &Self) -> bool {
-        let are_nodes_apart = self.node_price * 100 > target.node_price * (100 + NODES_APART_PERCENT_MAX);
-        self.shelf_price > target.shelf_price || self.shelf_price == target.shelf_price && are_nodes_apart
+        let are_nodes_imbalanced = self.node_price * 100 > target.node_price * (100 + NODE_IMBALANCE_PERCENT_MAX);
+        self.shelf_price > target.shelf_price || self.shelf_price == target.shelf_price && are_nodes_imbalanced
     }
 }
 
@@ -69,8 +69,12 @@ impl Iterator for Balance<'_> {
     fn next(&mut self) -> Option<Move> {
         let (from, to) = self.spread_system_group().or_else(|| self.next_load_move())?;
         self.apply_move(&from, to.place());
-        let (to, why) = (to.shelf, MoveReason::Spread);
-        Some(Move { from, to, reason: why })
+        let (to, move_reason) = (to.shelf, MoveReason::Spread);
+        Some(Move {
+            from,
+            to,
+            reason: move_reason,
+        })
     }
 }
 
@@ -85,7 +89,7 @@ impl<'a> Balance<'a> {
             nodes: BTreeMap::new(),
             sources: BTreeSet::new(),
             targets: BTreeSet::new(),
-            stuck: BTreeSet::new(),
+            stuck_shelves: BTreeSet::new(),
             is_system_group_spread: false,
         };
         for site in view.sites.iter().filter(|site| !view.use_of(site.shelf).is_drained()) {
@@ -107,24 +111,28 @@ impl<'a> Balance<'a> {
             .groups
             .get(&GroupId::SYSTEM)
             .filter(|_| !self.is_system_group_spread)?;
-        let on = |node| rows.iter().filter(|row| row.place.node == node).count();
-        let found = rows.iter().filter(|row| on(row.place.node) > 1).find_map(|from| {
-            let (here, neighbours) = (self.view.site(from.place.shelf)?, self.view.neighbours(rows, from));
-            let mut spots = self.targets.iter().filter_map(|target| self.view.site(target.shelf));
-            let to = spots.find(|to| on(to.node) == 0 && is_as_safe(&neighbours, here, to))?;
-            Some((*from, to))
-        });
-        self.is_system_group_spread = found.is_none();
-        found
+        let replicas_on = |node| rows.iter().filter(|row| row.place.node == node).count();
+        let next_move = rows
+            .iter()
+            .filter(|row| replicas_on(row.place.node) > 1)
+            .find_map(|from| {
+                let (source_site, neighbours) = (self.view.site(from.place.shelf)?, self.view.neighbours(rows, from));
+                let mut target_sites = self.targets.iter().filter_map(|target| self.view.site(target.shelf));
+                let to =
+                    target_sites.find(|to| replicas_on(to.node) == 0 && is_as_safe(&neighbours, source_site, to))?;
+                Some((*from, to))
+            });
+        self.is_system_group_spread = next_move.is_none();
+        next_move
     }
 
     fn next_load_move(&mut self) -> Option<(Assignment, &'a ShelfSite)> {
-        let has_skipped = !self.stuck.is_empty();
-        let found = self.move_from_most_loaded();
-        if found.is_some() || !has_skipped {
-            return found;
+        let has_skipped = !self.stuck_shelves.is_empty();
+        let next_move = self.move_from_most_loaded();
+        if next_move.is_some() || !has_skipped {
+            return next_move;
         }
-        self.stuck.clear();
+        self.stuck_shelves.clear();
         self.index_all_shelves();
         self.move_from_most_loaded()
     }
@@ -136,17 +144,17 @@ impl<'a> Balance<'a> {
                 .sources
                 .last()
                 .filter(|source| source.is_worth_moving_to(cheapest))?;
-            if let Some(found) = self.best_move_from(&source) {
-                return Some(found);
+            if let Some(next_move) = self.best_move_from(&source) {
+                return Some(next_move);
             }
             self.sources.remove(&source);
-            self.stuck.insert(source.shelf);
+            self.stuck_shelves.insert(source.shelf);
         }
     }
 
     /// The best move from one shelf.
     fn best_move_from(&self, source: &PricedShelf) -> Option<(Assignment, &'a ShelfSite)> {
-        let here = self.view.site(source.shelf)?;
+        let source_site = self.view.site(source.shelf)?;
         let replicas = self.groups_by_shelf[&source.shelf].iter().filter_map(|group| {
             let rows = &self.groups[group];
             let row = rows.iter().find(|row| row.place.shelf == source.shelf)?;
@@ -154,24 +162,25 @@ impl<'a> Balance<'a> {
         });
         let replicas: Vec<_> = replicas.collect();
         let mut safe_by_kind: BTreeMap<usize, Vec<&Assignment>> = BTreeMap::new();
-        let mut takers = self
+        let mut candidate_targets = self
             .targets
             .iter()
             .take_while(|target| source.is_worth_moving_to(target));
-        takers.find_map(|target| {
+        candidate_targets.find_map(|target| {
             let (to, kind) = self.view.site_and_kind(target.shelf)?;
-            let safe = safe_by_kind.entry(kind).or_insert_with(|| {
-                let safe = replicas.iter().filter(|(row, beside)| {
-                    (row.group != GroupId::SYSTEM || to.node == here.node) && is_as_safe(beside, here, to)
+            let safe_replicas = safe_by_kind.entry(kind).or_insert_with(|| {
+                let safe_replicas = replicas.iter().filter(|(row, row_neighbours)| {
+                    (row.group != GroupId::SYSTEM || to.node == source_site.node)
+                        && is_as_safe(row_neighbours, source_site, to)
                 });
-                safe.map(|(row, _)| *row).collect()
+                safe_replicas.map(|(row, _)| *row).collect()
             });
-            let free = safe
+            let movable_replicas = safe_replicas
                 .iter()
                 .filter(|row| !self.groups_by_shelf[&to.shelf].contains(&row.group));
             // Choosing by group number would make all shelves pick the same group, so their moves could not run in parallel.
             let tie_breaker = |group| BuildHasherDefault::<DefaultHasher>::new().hash_one((group, to.shelf));
-            let best = free.min_by_key(|row| (self.leader_cost(row, to), tie_breaker(row.group)))?;
+            let best = movable_replicas.min_by_key(|row| (self.leader_cost(row, to), tie_breaker(row.group)))?;
             Some((**best, to))
         })
     }
@@ -181,12 +190,12 @@ impl<'a> Balance<'a> {
         let rows = &self.groups[&from.group];
         let mut moved = rows.clone();
         relocate(&mut moved, from, to.place());
-        let (before, after) = (leading_node(rows), leading_node(&moved));
-        let price_on = |node: Option<NodeId>, more| {
+        let (old_leader, new_leader) = (leading_node(rows), leading_node(&moved));
+        let price_on = |node: Option<NodeId>, extra_leaders| {
             let load = node.and_then(|node| self.nodes.get(&node));
-            load.map_or(0, |load| i128::from(price(load.leaders + more, load.weight)))
+            load.map_or(0, |load| i128::from(price(load.leaders + extra_leaders, load.weight)))
         };
-        price_on(after, u64::from(after != before)) - price_on(before, 0)
+        price_on(new_leader, u64::from(new_leader != old_leader)) - price_on(old_leader, 0)
     }
 
     fn apply_move(&mut self, from: &Assignment, to: ReplicaPlace) {
@@ -199,17 +208,18 @@ impl<'a> Balance<'a> {
     }
 
     /// Adds a group's replicas and leader to the loads, or subtracts them.
-    fn update_loads(&mut self, group: GroupId, is_in: bool) {
+    fn update_loads(&mut self, group: GroupId, is_added: bool) {
         let rows = &self.groups[&group];
-        let step = |number: &mut u64| *number = if is_in { *number + 1 } else { *number - 1 };
+        let adjust = |number: &mut u64| *number = if is_added { *number + 1 } else { *number - 1 };
         for ReplicaPlace { node, shelf } in rows.iter().map(|row| row.place) {
-            if let (Some(held), Some(node)) = (self.groups_by_shelf.get_mut(&shelf), self.nodes.get_mut(&node)) {
-                set_member(held, group, is_in);
-                step(&mut node.replicas);
+            if let (Some(shelf_groups), Some(node)) = (self.groups_by_shelf.get_mut(&shelf), self.nodes.get_mut(&node))
+            {
+                set_member(shelf_groups, group, is_added);
+                adjust(&mut node.replicas);
             }
         }
         if let Some(node) = leading_node(rows).and_then(|node| self.nodes.get_mut(&node)) {
-            step(&mut node.leaders);
+            adjust(&mut node.leaders);
         }
     }
 
@@ -220,27 +230,31 @@ impl<'a> Balance<'a> {
     }
 
     /// Adds a node's shelves to `sources` and `targets` at their current prices, or removes them.
-    fn index_shelves(&mut self, node: NodeId, is_in: bool) {
+    fn index_shelves(&mut self, node: NodeId, is_added: bool) {
         let Some(node) = self.nodes.get(&node) else { return };
         for &ShelfSite { shelf, weight, .. } in node.shelves.iter().filter_map(|shelf| self.view.site(*shelf)) {
             let replicas = self.groups_by_shelf[&shelf].len() as u64;
-            let offer = |more| PricedShelf {
-                shelf_price: price(replicas + more, weight.into()),
-                node_price: price(node.replicas + more, node.weight),
+            let priced_with = |extra_replicas| PricedShelf {
+                shelf_price: price(replicas + extra_replicas, weight.into()),
+                node_price: price(node.replicas + extra_replicas, node.weight),
                 shelf,
             };
-            set_member(&mut self.sources, offer(0), is_in && !self.stuck.contains(&shelf));
+            set_member(
+                &mut self.sources,
+                priced_with(0),
+                is_added && !self.stuck_shelves.contains(&shelf),
+            );
             // Probation expires automatically, and the move waits until then.
             let is_open = matches!(self.view.use_of(shelf), ShelfUse::Open | ShelfUse::OnProbation);
-            set_member(&mut self.targets, offer(1), is_in && is_open);
+            set_member(&mut self.targets, priced_with(1), is_added && is_open);
         }
     }
 }
 
 /// A move that makes voters safer is not a balancing move. It is [`MoveReason::Crowded`] and never waits.
-fn is_as_safe(neighbours: &Neighbours<'_>, here: &ShelfSite, there: &ShelfSite) -> bool {
-    let (here, there) = (neighbours.risk(here), neighbours.risk(there));
-    there.voters == here.voters && there <= here
+fn is_as_safe(neighbours: &Neighbours<'_>, source: &ShelfSite, target: &ShelfSite) -> bool {
+    let (source, target) = (neighbours.risk(source), neighbours.risk(target));
+    target.voters == source.voters && target <= source
 }
 
 /// Moves the replica `from` to another location.
@@ -256,8 +270,8 @@ fn leading_node(rows: &[Assignment]) -> Option<NodeId> {
     leader_of(rows.first()?.group, voters, |_| false)
 }
 
-fn set_member<T: Ord>(set: &mut BTreeSet<T>, value: T, is_in: bool) {
-    if is_in {
+fn set_member<T: Ord>(set: &mut BTreeSet<T>, value: T, is_member: bool) {
+    if is_member {
         set.insert(value);
     } else {
         set.remove(&value);

@@ -24,7 +24,7 @@ pub struct Forecast {
     /// Lost or drained replicas that no shelf can take.
     pub unplaceable: Vec<Assignment>,
     /// Why no balancing move can start now.
-    pub wait: Option<BalanceBlocker>,
+    pub blocker: Option<BalanceBlocker>,
     /// How many complete replicas each shelf has now, and after all moves.
     pub loads: BTreeMap<ShelfId, (usize, usize)>,
 }
@@ -44,21 +44,21 @@ pub struct MoveInProgress {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DrainForecast {
     /// Groups whose replica no other shelf can take.
-    pub stuck: Vec<GroupId>,
+    pub unplaceable_groups: Vec<GroupId>,
     /// Groups whose replica can only move to a shelf that shares a failure domain with another voter.
-    pub weakened: Vec<GroupId>,
+    pub less_safe_groups: Vec<GroupId>,
 }
 
 impl PlannerInput<'_> {
     /// Predicts all future moves. `recently_full` comes from [`crate::Planner::record_free_space`]. `wall_ms` is as for
     /// [`crate::Planner::plan`].
     #[must_use]
-    pub fn forecast(&self, filled: &BTreeSet<ShelfId>, wall_ms: u64) -> Forecast {
-        let (mut uses, mut groups) = (self.uses_after_probation(), settled(self.groups));
-        let open = uses
+    pub fn forecast(&self, recently_full: &BTreeSet<ShelfId>, wall_ms: u64) -> Forecast {
+        let (mut uses, mut groups) = (self.uses_after_probation(), groups_after_moves(self.groups));
+        let open_uses = uses
             .iter_mut()
-            .filter(|(shelf, entry)| **entry == ShelfUse::Open && filled.contains(shelf));
-        open.for_each(|(_, entry)| *entry = ShelfUse::WasFilling);
+            .filter(|(shelf, entry)| **entry == ShelfUse::Open && recently_full.contains(shelf));
+        open_uses.for_each(|(_, entry)| *entry = ShelfUse::WasFilling);
         let (mut moves, mut unplaceable) = (Vec::new(), Vec::new());
         for _ in 0..FORECAST_ROUNDS_MAX {
             let view = PlacementView::new(self.sites, &groups, &uses);
@@ -89,20 +89,20 @@ impl PlannerInput<'_> {
             .map(BalanceBlocker::Probation);
         Forecast {
             in_progress: moves_in_progress(self.groups).collect(),
-            wait: balance_blocker(self, wall_ms).or(probation),
+            blocker: balance_blocker(self, wall_ms).or(probation),
             loads: self.loads_before_and_after(&groups),
             moves,
             unplaceable,
         }
     }
 
-    fn loads_before_and_after(&self, after: &Groups) -> BTreeMap<ShelfId, (usize, usize)> {
-        let mut loads: BTreeMap<_, _> = self.sites.iter().map(|spot| (spot.shelf, (0, 0))).collect();
+    fn loads_before_and_after(&self, groups_after: &Groups) -> BTreeMap<ShelfId, (usize, usize)> {
+        let mut loads: BTreeMap<_, _> = self.sites.iter().map(|site| (site.shelf, (0, 0))).collect();
         let is_complete = |row: &&Assignment| !row.retired && row.stage == Stage::Member;
         for row in self.groups.values().flatten().filter(is_complete) {
             loads.entry(row.place.shelf).or_default().0 += 1;
         }
-        for row in after.values().flatten().filter(is_complete) {
+        for row in groups_after.values().flatten().filter(is_complete) {
             loads.entry(row.place.shelf).or_default().1 += 1;
         }
         loads
@@ -130,11 +130,11 @@ impl PlannerInput<'_> {
             .map(|(group, rows)| (*group, rows_after_moves(rows)))
             .collect();
         let view = PlacementView::new(self.sites, &groups, &uses);
-        let (mut forecast, loads) = (DrainForecast::default(), Loads::of(&groups));
+        let (mut forecast, loads) = (DrainForecast::default(), Loads::from_groups(&groups));
         for row in groups.values().flatten().filter(|row| row.place.shelf == shelf) {
             match view.choose_target(row, MoveReason::Drained, &loads) {
-                None => forecast.stuck.push(row.group),
-                Some(to) if view.weakens(row, to) => forecast.weakened.push(row.group),
+                None => forecast.unplaceable_groups.push(row.group),
+                Some(to) if view.reduces_fault_tolerance(row, to) => forecast.less_safe_groups.push(row.group),
                 Some(_) => {}
             }
         }
@@ -145,9 +145,16 @@ impl PlannerInput<'_> {
 /// The nodes that hold several voters of a group while another of the cluster's `nodes` holds none. `voters` yields the node of
 /// each voter.
 pub fn crowded_nodes<N: Ord + Clone>(voters: impl IntoIterator<Item = N>, nodes: usize) -> BTreeSet<N> {
-    let mut used = BTreeSet::new();
-    let crowded = voters.into_iter().filter(|node| !used.insert(node.clone())).collect();
-    if used.len() < nodes { crowded } else { BTreeSet::new() }
+    let mut used_nodes = BTreeSet::new();
+    let crowded = voters
+        .into_iter()
+        .filter(|node| !used_nodes.insert(node.clone()))
+        .collect();
+    if used_nodes.len() < nodes {
+        crowded
+    } else {
+        BTreeSet::new()
+    }
 }
 
 /// The [`crowded_nodes`] of a group once its successors are members.
@@ -164,10 +171,12 @@ fn incoming_replicas(rows: &[Assignment]) -> impl Iterator<Item = &Assignment> {
 pub(crate) fn moves_in_progress(groups: &Groups) -> impl Iterator<Item = MoveInProgress> {
     groups.values().flat_map(|rows| {
         incoming_replicas(rows).map(|row| {
-            let before = rows.iter().find(|before| Some(before.replica) == row.succeeds);
+            let predecessor = rows
+                .iter()
+                .find(|predecessor| Some(predecessor.replica) == row.succeeds);
             MoveInProgress {
                 group: row.group,
-                from: before.map(|before| before.place),
+                from: predecessor.map(|predecessor| predecessor.place),
                 to: row.place,
             }
         })
@@ -175,7 +184,7 @@ pub(crate) fn moves_in_progress(groups: &Groups) -> impl Iterator<Item = MoveInP
 }
 
 /// The groups once their successors are members, without history: one row per member, including lost members.
-pub(crate) fn settled(groups: &Groups) -> Groups {
+pub(crate) fn groups_after_moves(groups: &Groups) -> Groups {
     let member = |row| Assignment {
         stage: Stage::Member,
         succeeds: None,
@@ -191,28 +200,33 @@ pub(crate) fn settled(groups: &Groups) -> Groups {
 /// A group's replicas once its successors are members.
 fn rows_after_moves(rows: &[Assignment]) -> Vec<Assignment> {
     let live = || rows.iter().filter(|row| !row.retired);
-    let stays = |row: &&Assignment| live().all(|other| other.succeeds != Some(row.replica));
-    live().filter(stays).copied().collect()
+    let has_no_successor = |row: &&Assignment| live().all(|other| other.succeeds != Some(row.replica));
+    live().filter(has_no_successor).copied().collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{World, away, shelf_id};
+    use crate::testing::{World, shelf_id, unavailable};
 
     #[test]
     fn a_drain_weakens_groups_while_the_other_shelf_of_its_node_is_away() {
-        let world = World::of(&[2, 2, 2]);
+        let world = World::with_shelves(&[2, 2, 2]);
         let drained = shelf_id(2, 0);
-        assert_eq!(world.situation(&[]).forecast_drain(drained), DrainForecast::default());
-        let forecast = world.situation(&[(shelf_id(2, 1), away())]).forecast_drain(drained);
-        assert_eq!(forecast.weakened, Vec::from_iter(world.groups_on(drained)));
+        assert_eq!(
+            world.planner_input(&[]).forecast_drain(drained),
+            DrainForecast::default()
+        );
+        let forecast = world
+            .planner_input(&[(shelf_id(2, 1), unavailable())])
+            .forecast_drain(drained);
+        assert_eq!(forecast.less_safe_groups, Vec::from_iter(world.groups_on(drained)));
     }
 
     #[test]
     fn drain_forecast_treats_moves_in_progress_as_done() {
         for (to, crowded) in [(shelf_id(0, 1), None), (shelf_id(1, 1), Some(NodeId([1; 16])))] {
-            let mut world = World::of(&[2, 2, 2]);
+            let mut world = World::with_shelves(&[2, 2, 2]);
             let group = world.begin_move(shelf_id(0, 0), to).group;
             assert_eq!(
                 crowded_nodes_after_moves(&world.groups[&group], 3),
@@ -223,12 +237,17 @@ mod tests {
 
     #[test]
     fn unavailable_shelf_is_not_a_drain_target() {
-        let world = World::of(&[4]);
+        let world = World::with_shelves(&[4]);
         let drained = shelf_id(0, 0);
-        assert_eq!(world.situation(&[]).forecast_drain(drained), DrainForecast::default());
-        let forecast = world.situation(&[(shelf_id(0, 1), away())]).forecast_drain(drained);
-        let need_it = &world.groups_on(drained) - &world.groups_on(shelf_id(0, 1));
-        assert!(!need_it.is_empty());
-        assert_eq!(forecast.stuck, Vec::from_iter(need_it));
+        assert_eq!(
+            world.planner_input(&[]).forecast_drain(drained),
+            DrainForecast::default()
+        );
+        let forecast = world
+            .planner_input(&[(shelf_id(0, 1), unavailable())])
+            .forecast_drain(drained);
+        let dependent_groups = &world.groups_on(drained) - &world.groups_on(shelf_id(0, 1));
+        assert!(!dependent_groups.is_empty());
+        assert_eq!(forecast.unplaceable_groups, Vec::from_iter(dependent_groups));
     }
 }

@@ -11,13 +11,16 @@ use crate::assignment::ReplicaPlace;
 pub fn leader_of<T: Copy + Ord>(
     group: GroupId,
     mut voters: Vec<(ReplicaPlace, T)>,
-    unfit: impl Fn(ReplicaPlace) -> bool,
+    is_unfit: impl Fn(ReplicaPlace) -> bool,
 ) -> Option<T> {
     voters.sort_unstable();
     let first = group.0 as usize % voters.len().max(1);
-    let (before, after) = voters.split_at(first);
-    let around = after.iter().chain(before);
-    around.into_iter().find(|(place, _)| !unfit(*place)).map(|(_, id)| *id)
+    let (head, tail) = voters.split_at(first);
+    let rotated = tail.iter().chain(head);
+    rotated
+        .into_iter()
+        .find(|(place, _)| !is_unfit(*place))
+        .map(|(_, id)| *id)
 }
 
 /// Orders a group's members for archiving: the voters after the usual leader, then that leader, then the learners. Members for
@@ -25,12 +28,12 @@ pub fn leader_of<T: Copy + Ord>(
 pub fn archivers_of<T: Copy + Ord>(
     group: GroupId,
     mut members: Vec<(ReplicaPlace, T, bool)>,
-    away: impl Fn(ReplicaPlace) -> bool,
+    is_unavailable: impl Fn(ReplicaPlace) -> bool,
 ) -> Vec<T> {
     members.sort_unstable_by_key(|(place, id, votes)| (!votes, *place, *id));
     let voters = members.iter().filter(|(_, _, votes)| *votes).count();
     members[..voters].rotate_left((group.0 as usize + 1) % voters.max(1));
-    members.sort_by_key(|(place, ..)| away(*place));
+    members.sort_by_key(|(place, ..)| is_unavailable(*place));
     members.into_iter().map(|(_, id, _)| id).collect()
 }
 
@@ -60,7 +63,7 @@ mod tests {
 
     #[test]
     fn leaders_are_spread_evenly_and_skip_unfit_voters() {
-        let at = |number: u8| ReplicaPlace {
+        let place_on = |number: u8| ReplicaPlace {
             node: NodeId([number; 16]),
             shelf: ShelfId([number; 16]),
         };
@@ -68,8 +71,8 @@ mod tests {
             let mut shares = BTreeMap::new();
             for group in 0..12 {
                 // The result does not depend on the replica ids.
-                let voters = [2, 0, 1].map(|node| (at(node), ReplicaId(u64::from(node) * 7 % 5)));
-                let is_unfit = |place| unfit.is_some_and(|node| place == at(node));
+                let voters = [2, 0, 1].map(|node| (place_on(node), ReplicaId(u64::from(node) * 7 % 5)));
+                let is_unfit = |place| unfit.is_some_and(|node| place == place_on(node));
                 *shares
                     .entry(leader_of(GroupId(group), voters.to_vec(), is_unfit))
                     .or_insert(0) += 1;
@@ -77,6 +80,6 @@ mod tests {
             shares.into_values().collect::<Vec<_>>()
         };
         assert_eq!((shares(None), shares(Some(1))), (vec![4, 4, 4], vec![4, 8]));
-        assert_eq!(leader_of(GroupId(1), vec![(at(1), ReplicaId(1))], |_| true), None);
+        assert_eq!(leader_of(GroupId(1), vec![(place_on(1), ReplicaId(1))], |_| true), None);
     }
 }

@@ -11,39 +11,41 @@ pub const VOTERS_MAX: usize = 5;
 /// The maximum number of new groups that get their replicas at the same time.
 pub const FORMING_GROUPS_MAX: usize = 8;
 /// Maximum seat steps for open groups in one plan, so that repairs do not wait long.
-pub const SEAT_STEPS_AT_ONCE: usize = 32;
+pub const SEAT_STEPS_BATCH_MAX: usize = 32;
 
 /// How long the successor of a lost replica waits for the original shelf to become ready, in milliseconds.
-pub const SUCCESSOR_AFTER_MS: u64 = 5_000;
+pub const SUCCESSOR_DELAY_MS: u64 = 5_000;
 /// Interval between placement checks while the cluster is unchanged.
-pub const RESTED_FOR: Duration = Duration::from_secs(5);
+pub const IDLE_PLAN_INTERVAL: Duration = Duration::from_secs(5);
 /// Concurrent incoming replicas per shelf. Their size and copy time are unknown in advance.
-pub const ARRIVING_PER_SHELF_MAX: usize = 4;
+pub const INCOMING_PER_SHELF_MAX: usize = 4;
 /// How long a shelf that was nearly full refuses replicas that move only for free space or balance. This prevents oscillation.
-pub const FILLED_FOR: Duration = Duration::from_secs(7 * 86_400);
+pub const FULL_SHELF_COOLDOWN: Duration = Duration::from_secs(7 * 86_400);
 /// An incoming replica is placed elsewhere after its target shelf has been unavailable or full for this long.
-pub const ARRIVAL_STOPPED_MAX: Duration = Duration::from_secs(120);
+pub const INCOMING_STALL_TIMEOUT: Duration = Duration::from_secs(120);
 /// Window for counting shelf losses, in milliseconds. If too many shelves are lost within it, no replica is replaced.
-pub const LOSSES_WITHIN_MS: u64 = 600_000;
+pub const LOSS_WINDOW_MS: u64 = 600_000;
 /// Concurrent moves to or from one node at normal pace.
 pub const NORMAL_MOVES_PER_NODE_MAX: usize = 2;
 /// Concurrent moves to or from one node at fast pace.
 pub const FAST_MOVES_PER_NODE_MAX: usize = 8;
 /// Tolerated difference in replicas per weight between two nodes whose shelves are balanced. A smaller difference is not worth a
 /// move.
-pub const NODES_APART_PERCENT_MAX: u64 = 2;
+pub const NODE_IMBALANCE_PERCENT_MAX: u64 = 2;
 /// Maximum rounds of a forecast. A round holds one required move per group, or all balancing moves.
 pub const FORECAST_ROUNDS_MAX: usize = 64;
 /// How long balancing pauses after a successor is abandoned, in milliseconds.
-pub const BALANCE_AFTER_FAILURE_MS: u64 = 120_000;
+pub const BALANCE_FAILURE_BACKOFF_MS: u64 = 120_000;
 
 const _: () = assert!(NORMAL_MOVES_PER_NODE_MAX <= FAST_MOVES_PER_NODE_MAX);
 const _: () = assert!(REPLICATION_MAX % 2 == 1 && SYSTEM_VOTERS_MAX % 2 == 1);
 const _: () = assert!(REPLICATION_MAX <= SYSTEM_VOTERS_MAX);
 
 mail_model::limits_table!("placement":
-    REPLICATION_MAX, SYSTEM_VOTERS_MAX, SUCCESSOR_AFTER_MS, RESTED_FOR, ARRIVING_PER_SHELF_MAX,
-    VOTERS_MAX, FORMING_GROUPS_MAX, SEAT_STEPS_AT_ONCE,
-    FILLED_FOR, ARRIVAL_STOPPED_MAX, LOSSES_WITHIN_MS, NORMAL_MOVES_PER_NODE_MAX, FAST_MOVES_PER_NODE_MAX,
-    NODES_APART_PERCENT_MAX, FORECAST_ROUNDS_MAX, BALANCE_AFTER_FAILURE_MS,
+    REPLICATION_MAX, SYSTEM_VOTERS_MAX, SUCCESSOR_DELAY_MS as "SUCCESSOR_AFTER_MS", IDLE_PLAN_INTERVAL as "RESTED_FOR",
+    INCOMING_PER_SHELF_MAX as "ARRIVING_PER_SHELF_MAX", VOTERS_MAX, FORMING_GROUPS_MAX,
+    SEAT_STEPS_BATCH_MAX as "SEAT_STEPS_AT_ONCE", FULL_SHELF_COOLDOWN as "FILLED_FOR",
+    INCOMING_STALL_TIMEOUT as "ARRIVAL_STOPPED_MAX", LOSS_WINDOW_MS as "LOSSES_WITHIN_MS", NORMAL_MOVES_PER_NODE_MAX,
+    FAST_MOVES_PER_NODE_MAX, NODE_IMBALANCE_PERCENT_MAX as "NODES_APART_PERCENT_MAX", FORECAST_ROUNDS_MAX,
+    BALANCE_FAILURE_BACKOFF_MS as "BALANCE_AFTER_FAILURE_MS",
 );

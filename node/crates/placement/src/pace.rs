@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::assignment::ReplicaPlace;
 use crate::forecast::{MoveInProgress, moves_in_progress};
-use crate::limits::{ARRIVING_PER_SHELF_MAX, FAST_MOVES_PER_NODE_MAX, NORMAL_MOVES_PER_NODE_MAX};
+use crate::limits::{FAST_MOVES_PER_NODE_MAX, INCOMING_PER_SHELF_MAX, NORMAL_MOVES_PER_NODE_MAX};
 use crate::required_moves::{Move, PlacementView, ShelfUse};
 use crate::succession::is_changing;
 
@@ -56,19 +56,20 @@ struct ActiveMoves {
 impl Pace {
     /// Returns the longest prefix of `moves` that may start now. Later moves depend on earlier moves, so none is skipped.
     pub(crate) fn admit(self, view: &PlacementView<'_>, moves: impl Iterator<Item = Move>) -> Vec<Move> {
-        let mut traffic = ActiveMoves::default();
+        let mut active_moves = ActiveMoves::default();
         for MoveInProgress { group, from, to } in moves_in_progress(view.groups) {
-            traffic.add(group, [from.unwrap_or(to), to]);
+            active_moves.add(group, [from.unwrap_or(to), to]);
         }
         let admitted = moves.map_while(|candidate| {
-            let (group, ends) = (
+            let (group, endpoints) = (
                 candidate.from.group,
                 [candidate.from.place, view.site(candidate.to)?.place()],
             );
             let is_stable = !is_changing(&view.groups[&group], group);
-            let may_begin =
-                is_stable && view.use_of(candidate.to) == ShelfUse::Open && traffic.has_capacity(self, group, ends);
-            traffic.add(group, ends);
+            let may_begin = is_stable
+                && view.use_of(candidate.to) == ShelfUse::Open
+                && active_moves.has_capacity(self, group, endpoints);
+            active_moves.add(group, endpoints);
             may_begin.then_some(candidate)
         });
         admitted.collect()
@@ -76,26 +77,26 @@ impl Pace {
 }
 
 impl ActiveMoves {
-    fn add(&mut self, group: GroupId, ends: [ReplicaPlace; 2]) {
+    fn add(&mut self, group: GroupId, endpoints: [ReplicaPlace; 2]) {
         self.groups.insert(group);
-        for shelf in BTreeSet::from(ends.map(|end| end.shelf)) {
+        for shelf in BTreeSet::from(endpoints.map(|end| end.shelf)) {
             *self.shelves.entry(shelf).or_default() += 1;
         }
-        for node in BTreeSet::from(ends.map(|end| end.node)) {
+        for node in BTreeSet::from(endpoints.map(|end| end.node)) {
             *self.nodes.entry(node).or_default() += 1;
         }
     }
 
-    fn has_capacity(&self, pace: Pace, group: GroupId, ends: [ReplicaPlace; 2]) -> bool {
+    fn has_capacity(&self, pace: Pace, group: GroupId, endpoints: [ReplicaPlace; 2]) -> bool {
         let (per_shelf, per_node) = match pace {
             Pace::Slow => return self.groups.is_empty(),
             Pace::Normal => (1, NORMAL_MOVES_PER_NODE_MAX),
-            Pace::Fast => (ARRIVING_PER_SHELF_MAX, FAST_MOVES_PER_NODE_MAX),
+            Pace::Fast => (INCOMING_PER_SHELF_MAX, FAST_MOVES_PER_NODE_MAX),
         };
         let is_free = |end: &ReplicaPlace| {
             self.shelves.get(&end.shelf).is_none_or(|moves| *moves < per_shelf)
                 && self.nodes.get(&end.node).is_none_or(|moves| *moves < per_node)
         };
-        !self.groups.contains(&group) && ends.iter().all(is_free)
+        !self.groups.contains(&group) && endpoints.iter().all(is_free)
     }
 }

@@ -11,10 +11,11 @@ use mail_model::{NodeId, ReplicaId, ShelfId};
 
 use crate::assignment::{Assignment, Groups, Stage};
 use crate::balance::Balance;
-use crate::forecast::{moves_in_progress, settled};
+use crate::forecast::{groups_after_moves, moves_in_progress};
 use crate::free_space::FreeSpaceClass;
 use crate::limits::{
-    ARRIVAL_STOPPED_MAX, BALANCE_AFTER_FAILURE_MS, FILLED_FOR, LOSSES_WITHIN_MS, RESTED_FOR, SUCCESSOR_AFTER_MS,
+    BALANCE_FAILURE_BACKOFF_MS, FULL_SHELF_COOLDOWN, IDLE_PLAN_INTERVAL, INCOMING_STALL_TIMEOUT, LOSS_WINDOW_MS,
+    SUCCESSOR_DELAY_MS,
 };
 use crate::pace::{BalanceBlocker, Pace};
 use crate::rebalance::{Rebalance, RebalanceCommand, RebalanceState};
@@ -26,11 +27,11 @@ use crate::succession::{is_complete_group, vacancies};
 /// arbitrary epoch on a monotonic clock.
 pub struct Planner {
     replace_after: Duration,
-    away_since: BTreeMap<ShelfId, Duration>,
+    unavailable_since: BTreeMap<ShelfId, Duration>,
     /// Since when each shelf has lacked space for the rest of its successors' data.
     full_since: BTreeMap<ShelfId, Duration>,
     /// When each shelf was last nearly full. Replicas that left such a shelf should not return soon.
-    filled_at: BTreeMap<ShelfId, Duration>,
+    last_full_at: BTreeMap<ShelfId, Duration>,
     /// The last time that a shelf became available again or balancing was blocked.
     healthy_since: Duration,
     rebalance: Rebalance,
@@ -68,9 +69,9 @@ impl Planner {
     pub fn new(replace_after: Duration, now: Duration) -> Self {
         Self {
             replace_after,
-            away_since: BTreeMap::new(),
+            unavailable_since: BTreeMap::new(),
             full_since: BTreeMap::new(),
-            filled_at: BTreeMap::new(),
+            last_full_at: BTreeMap::new(),
             healthy_since: now,
             rebalance: Rebalance::default(),
             idle: None,
@@ -81,7 +82,7 @@ impl Planner {
 
     /// Resets the timers when another node takes over planning, because this planner misses events from then on.
     pub fn reset_timers(&mut self, now: Duration) {
-        self.away_since.clear();
+        self.unavailable_since.clear();
         self.full_since.clear();
         self.healthy_since = now;
     }
@@ -106,58 +107,61 @@ impl Planner {
         let filling = shelves
             .iter()
             .filter(|(_, condition)| condition.current_use() == ShelfUse::Filling);
-        self.filled_at.extend(filling.map(|(shelf, _)| (*shelf, now)));
-        self.filled_at.retain(|_, at| now < *at + FILLED_FOR);
-        self.filled_at.keys().copied().collect()
+        self.last_full_at.extend(filling.map(|(shelf, _)| (*shelf, now)));
+        self.last_full_at
+            .retain(|_, full_at| now < *full_at + FULL_SHELF_COOLDOWN);
+        self.last_full_at.keys().copied().collect()
     }
 
     /// The shelves that have been unavailable long enough for their replicas to move.
     #[must_use]
     pub fn long_unavailable_shelves(&self, now: Duration) -> BTreeSet<ShelfId> {
-        let shelves = self.away_since.keys().copied();
+        let shelves = self.unavailable_since.keys().copied();
         shelves.filter(|shelf| self.is_long_unavailable(*shelf, now)).collect()
     }
 
     fn is_long_unavailable(&self, shelf: ShelfId, now: Duration) -> bool {
-        self.away_since
+        self.unavailable_since
             .get(&shelf)
             .is_some_and(|since| now >= *since + self.replace_after)
     }
 
     /// Decides what has to change. `wall_ms` is the time in milliseconds since 1970, for [`Assignment::lost_ms`].
-    pub fn plan(&mut self, situation: &PlannerInput<'_>, now: Duration, wall_ms: u64) -> Decisions {
-        let (uses, groups) = (self.classify_shelves(situation, now), situation.groups);
-        let is_still_idle = |rest: &IdleState| now < rest.until && rest.uses == uses && rest.groups == *groups;
+    pub fn plan(&mut self, input: &PlannerInput<'_>, now: Duration, wall_ms: u64) -> Decisions {
+        let (uses, groups) = (self.classify_shelves(input, now), input.groups);
+        let is_still_idle =
+            |idle_state: &IdleState| now < idle_state.until && idle_state.uses == uses && idle_state.groups == *groups;
         if self.idle.as_ref().is_some_and(is_still_idle) {
             return Decisions::default();
         }
-        let view = situation.view(&uses);
+        let view = input.view(&uses);
         let abandoned = self.successors_to_abandon(&view, now);
-        let just_lost = lost_within(groups, SUCCESSOR_AFTER_MS, wall_ms).map(|row| row.replica);
+        let just_lost = lost_within(groups, SUCCESSOR_DELAY_MS, wall_ms).map(|row| row.replica);
         let mut plan = view.required_moves(&just_lost.collect());
-        let is_whole = groups.iter().all(|(group, rows)| is_complete_group(rows, *group));
-        let mut steer = None;
-        if balance_blocker(situation, wall_ms).is_some() {
+        let all_groups_complete = groups.iter().all(|(group, rows)| is_complete_group(rows, *group));
+        let mut command = None;
+        if balance_blocker(input, wall_ms).is_some() {
             self.healthy_since = now;
         } else if plan.moves.is_empty() {
-            (plan.moves, steer) = self.balance(&view, is_whole, now);
+            (plan.moves, command) = self.balance(&view, all_groups_complete, now);
         }
-        self.idle = (is_whole && plan.moves.is_empty() && steer.is_none()).then(|| IdleState {
-            until: now + RESTED_FOR,
+        self.idle = (all_groups_complete && plan.moves.is_empty() && command.is_none()).then(|| IdleState {
+            until: now + IDLE_PLAN_INTERVAL,
             uses,
             groups: groups.clone(),
         });
-        let is_stopped = !plan.moves.is_empty() && has_too_many_losses(situation, wall_ms);
+        let is_stopped = !plan.moves.is_empty() && has_too_many_losses(input, wall_ms);
         let was_stopped = std::mem::replace(&mut self.losses_reported, is_stopped);
         let unplaceable = plan.unplaceable.iter().map(|row| row.replica).collect();
-        let reported = std::mem::replace(&mut self.reported_unplaceable, unplaceable);
-        plan.unplaceable.retain(|row| !reported.contains(&row.replica));
+        let previously_reported = std::mem::replace(&mut self.reported_unplaceable, unplaceable);
+        plan.unplaceable
+            .retain(|row| !previously_reported.contains(&row.replica));
         Decisions {
             abandoned,
             moves: if is_stopped { Vec::new() } else { plan.moves },
             unplaceable: plan.unplaceable,
             too_many_losses: is_stopped && !was_stopped,
-            rebalance_command: steer,
+            rebalance_command: command,
         }
     }
 
@@ -165,103 +169,107 @@ impl Planner {
     fn balance(
         &self,
         view: &PlacementView<'_>,
-        is_whole: bool,
+        all_groups_complete: bool,
         now: Duration,
     ) -> (Vec<Move>, Option<RebalanceCommand>) {
         let Rebalance {
             state, pace, since_ms, ..
         } = self.rebalance;
         let is_running = state == RebalanceState::Running;
-        let automatic = (now >= self.healthy_since + self.replace_after).then_some(Pace::Slow);
-        let pace = pace.filter(|_| is_running).or(automatic);
+        let automatic_pace = (now >= self.healthy_since + self.replace_after).then_some(Pace::Slow);
+        let pace = pace.filter(|_| is_running).or(automatic_pace);
         if state == RebalanceState::Paused || pace.is_none() && !is_running {
             return (Vec::new(), None);
         }
-        let mut moves = Balance::new(view, settled(view.groups)).peekable();
+        let mut moves = Balance::new(view, groups_after_moves(view.groups)).peekable();
         if moves.peek().is_none() {
             return (
                 Vec::new(),
-                (is_running && is_whole).then_some(RebalanceCommand::Finish { since_ms }),
+                (is_running && all_groups_complete).then_some(RebalanceCommand::Finish { since_ms }),
             );
         }
         let moves = pace.map(|pace| pace.admit(view, moves)).unwrap_or_default();
-        let steer = (!is_running && !moves.is_empty()).then_some(RebalanceCommand::StartAutomatic);
-        (moves, steer)
+        let command = (!is_running && !moves.is_empty()).then_some(RebalanceCommand::StartAutomatic);
+        (moves, command)
     }
 
     /// Updates each shelf's timers and classifies it as a [`ShelfUse`].
-    fn classify_shelves(&mut self, situation: &PlannerInput<'_>, now: Duration) -> BTreeMap<ShelfId, ShelfUse> {
-        let (mut uses, filled) = (BTreeMap::new(), self.record_free_space(&situation.shelves, now));
-        for (&shelf, condition) in &situation.shelves {
-            if !condition.is_away && self.away_since.contains_key(&shelf) {
+    fn classify_shelves(&mut self, input: &PlannerInput<'_>, now: Duration) -> BTreeMap<ShelfId, ShelfUse> {
+        let (mut uses, recently_full) = (BTreeMap::new(), self.record_free_space(&input.shelves, now));
+        for (&shelf, condition) in &input.shelves {
+            if !condition.is_unavailable && self.unavailable_since.contains_key(&shelf) {
                 self.healthy_since = now;
             }
             let is_full = condition.free_space >= FreeSpaceClass::NoGrowth;
-            for (since, applies) in [
-                (&mut self.away_since, condition.is_away),
+            for (timers, applies) in [
+                (&mut self.unavailable_since, condition.is_unavailable),
                 (&mut self.full_since, is_full),
             ] {
                 if applies {
-                    since.entry(shelf).or_insert(now);
+                    timers.entry(shelf).or_insert(now);
                 } else {
-                    since.remove(&shelf);
+                    timers.remove(&shelf);
                 }
             }
-            let found = match condition.current_use() {
+            let shelf_use = match condition.current_use() {
                 ShelfUse::Closed if self.is_long_unavailable(shelf, now) => ShelfUse::Away,
-                ShelfUse::Open if filled.contains(&shelf) => ShelfUse::WasFilling,
+                ShelfUse::Open if recently_full.contains(&shelf) => ShelfUse::WasFilling,
                 other => other,
             };
-            uses.insert(shelf, found);
+            uses.insert(shelf, shelf_use);
         }
         uses
     }
 
     /// Incomplete successors whose shelves became unavailable or ran out of space.
     fn successors_to_abandon(&self, view: &PlacementView<'_>, now: Duration) -> Vec<(Assignment, &'static str)> {
-        let has_timed_out = |since: Option<&Duration>| since.is_some_and(|at| now >= *at + ARRIVAL_STOPPED_MAX);
+        let has_timed_out =
+            |since: Option<&Duration>| since.is_some_and(|start| now >= *start + INCOMING_STALL_TIMEOUT);
         let with_reason = |row: &Assignment| {
-            if has_timed_out(self.away_since.get(&row.place.shelf)) {
+            if has_timed_out(self.unavailable_since.get(&row.place.shelf)) {
                 return Some((*row, "its shelf went away"));
             }
             let is_full = has_timed_out(self.full_since.get(&row.place.shelf));
             (is_full && view.would_go_elsewhere(row)).then_some((*row, "its shelf is full"))
         };
         let rows = view.groups.values().flatten();
-        let arriving = rows.filter(|row| !row.retired && row.stage != Stage::Member);
-        arriving.filter_map(with_reason).collect()
+        let incoming = rows.filter(|row| !row.retired && row.stage != Stage::Member);
+        incoming.filter_map(with_reason).collect()
     }
 }
 
 /// Returns the reason that blocks all balancing moves. Shelves without replicas are ignored: a large cluster always has a dead
 /// disk.
-pub(crate) fn balance_blocker(situation: &PlannerInput<'_>, wall_ms: u64) -> Option<BalanceBlocker> {
-    let groups = situation.groups;
-    let condition = |shelf: &ShelfId| situation.shelves.get(shelf).copied().unwrap_or_default();
-    let live = groups.values().flatten().filter(|row| !row.retired);
-    let away = live.map(|row| row.place.shelf).find(|shelf| condition(shelf).is_away);
-    let lacking = groups.iter().find(|(group, rows)| {
+pub(crate) fn balance_blocker(input: &PlannerInput<'_>, wall_ms: u64) -> Option<BalanceBlocker> {
+    let groups = input.groups;
+    let condition = |shelf: &ShelfId| input.shelves.get(shelf).copied().unwrap_or_default();
+    let live_rows = groups.values().flatten().filter(|row| !row.retired);
+    let unavailable_shelf = live_rows
+        .map(|row| row.place.shelf)
+        .find(|shelf| condition(shelf).is_unavailable);
+    let incomplete_group = groups.iter().find(|(group, rows)| {
         // A successor fills the gap only when it is complete.
         let members = rows.iter().filter(|row| row.stage == Stage::Member);
         !vacancies(&Vec::from_iter(members.copied()), **group).is_empty()
     });
-    let mut left = moves_in_progress(groups).filter_map(|found| Some(found.from?.shelf));
-    let drained = left.find(|shelf| condition(shelf).drain.is_some());
-    let failed = lost_within(groups, BALANCE_AFTER_FAILURE_MS, wall_ms).find(|row| row.stage != Stage::Member);
+    let mut source_shelves = moves_in_progress(groups).filter_map(|active_move| Some(active_move.from?.shelf));
+    let drained = source_shelves.find(|shelf| condition(shelf).drain.is_some());
+    let failed_successor =
+        lost_within(groups, BALANCE_FAILURE_BACKOFF_MS, wall_ms).find(|row| row.stage != Stage::Member);
     let reasons = [
-        has_too_many_losses(situation, wall_ms).then_some(BalanceBlocker::Losses),
-        away.map(BalanceBlocker::Away),
-        lacking.map(|(group, _)| BalanceBlocker::Repair(*group)),
+        has_too_many_losses(input, wall_ms).then_some(BalanceBlocker::Losses),
+        unavailable_shelf.map(BalanceBlocker::Away),
+        incomplete_group.map(|(group, _)| BalanceBlocker::Repair(*group)),
         drained.map(BalanceBlocker::Drain),
-        failed.map(|row| BalanceBlocker::FailedMove(row.place.shelf)),
+        failed_successor.map(|row| BalanceBlocker::FailedMove(row.place.shelf)),
     ];
     reasons.into_iter().flatten().next()
 }
 
 /// Recently lost replicas. Log timestamps stay ahead of real time after a clock ran fast, so timestamps far in the future are
 /// ignored.
-fn lost_within(groups: &Groups, within_ms: u64, wall_ms: u64) -> impl Iterator<Item = &Assignment> {
-    let is_recent = move |ms: u64| ms.abs_diff(wall_ms) < within_ms;
+fn lost_within(groups: &Groups, window_ms: u64, wall_ms: u64) -> impl Iterator<Item = &Assignment> {
+    let is_recent = move |ms: u64| ms.abs_diff(wall_ms) < window_ms;
     groups
         .values()
         .flatten()
@@ -269,14 +277,14 @@ fn lost_within(groups: &Groups, within_ms: u64, wall_ms: u64) -> impl Iterator<I
 }
 
 /// Whether so many shelves were lost recently that a mistake is more likely than real failures.
-fn has_too_many_losses(situation: &PlannerInput<'_>, wall_ms: u64) -> bool {
-    let lost = lost_within(situation.groups, LOSSES_WITHIN_MS, wall_ms).filter(|row| row.stage == Stage::Member);
+fn has_too_many_losses(input: &PlannerInput<'_>, wall_ms: u64) -> bool {
+    let lost = lost_within(input.groups, LOSS_WINDOW_MS, wall_ms).filter(|row| row.stage == Stage::Member);
     let (nodes, shelves): (BTreeSet<NodeId>, BTreeSet<ShelfId>) =
         lost.map(|row| (row.place.node, row.place.shelf)).unzip();
-    let all_nodes: BTreeSet<NodeId> = situation.sites.iter().map(|spot| spot.node).collect();
+    let all_nodes: BTreeSet<NodeId> = input.sites.iter().map(|site| site.node).collect();
     match all_nodes.len() {
         1 => shelves.len() >= 2,
-        _ => nodes.len() >= 2 && shelves.len() * 4 > situation.sites.len(),
+        _ => nodes.len() >= 2 && shelves.len() * 4 > input.sites.len(),
     }
 }
 
@@ -286,21 +294,21 @@ mod tests {
 
     use super::*;
     use crate::MoveReason;
-    use crate::testing::{World, away, shelf_id};
+    use crate::testing::{World, shelf_id, unavailable};
 
-    const AFTER: Duration = Duration::from_secs(900);
+    const REPLACE_DELAY: Duration = Duration::from_secs(900);
     const START: Duration = Duration::ZERO;
     const WALL_MS: u64 = 1_800_000_000_000;
 
     #[test]
     fn replicas_move_only_after_one_planner_saw_a_continuous_outage() {
-        let world = World::of(&[2, 2, 2]);
-        let situation = world.situation(&[(shelf_id(0, 0), away())]);
-        let mut planner = Planner::new(AFTER, START);
+        let world = World::with_shelves(&[2, 2, 2]);
+        let situation = world.planner_input(&[(shelf_id(0, 0), unavailable())]);
+        let mut planner = Planner::new(REPLACE_DELAY, START);
         assert_eq!(planner.plan(&situation, START, WALL_MS).moves, []);
-        planner.reset_timers(AFTER / 2);
-        assert_eq!(planner.plan(&situation, AFTER, WALL_MS).moves, []);
-        let first = planner.plan(&situation, 2 * AFTER, WALL_MS).moves[0];
+        planner.reset_timers(REPLACE_DELAY / 2);
+        assert_eq!(planner.plan(&situation, REPLACE_DELAY, WALL_MS).moves, []);
+        let first = planner.plan(&situation, 2 * REPLACE_DELAY, WALL_MS).moves[0];
         assert_eq!((first.reason, first.to), (MoveReason::Away, shelf_id(0, 1)));
     }
 
@@ -308,24 +316,24 @@ mod tests {
     fn many_recent_losses_stop_all_moves_and_are_reported_once() {
         let hour = 3_600_000;
         // In the last case, the loss was stamped by a clock that was ahead.
-        for (lost_ms, stops) in [
+        for (lost_ms, should_stop) in [
             (WALL_MS - 1, true),
             (WALL_MS + 1, true),
             (WALL_MS - hour, false),
             (WALL_MS + hour, false),
         ] {
-            let mut world = World::of(&[1, 1, 1]);
+            let mut world = World::with_shelves(&[1, 1, 1]);
             for node in [1, 2] {
                 let mut rows = world.groups.get_mut(&GroupId(node.into())).unwrap().iter_mut();
                 let lost = rows.find(|row| row.place.shelf == shelf_id(node, 0)).unwrap();
                 (lost.retired, lost.lost_ms) = (true, Some(lost_ms));
             }
-            let mut planner = Planner::new(AFTER, START);
+            let mut planner = Planner::new(REPLACE_DELAY, START);
             for is_first in [true, false] {
-                let decided = planner.plan(&world.situation(&[]), START, WALL_MS);
+                let decisions = planner.plan(&world.planner_input(&[]), START, WALL_MS);
                 assert_eq!(
-                    (decided.moves.is_empty(), decided.too_many_losses),
-                    (stops, stops && is_first)
+                    (decisions.moves.is_empty(), decisions.too_many_losses),
+                    (should_stop, should_stop && is_first)
                 );
             }
         }
@@ -333,12 +341,12 @@ mod tests {
 
     #[test]
     fn a_successor_is_abandoned_when_its_shelf_stays_away() {
-        let mut world = World::of(&[2, 2, 2]);
-        let arriving = world.begin_move(shelf_id(0, 0), shelf_id(0, 1));
-        let situation = world.situation(&[(shelf_id(0, 1), away())]);
-        let mut planner = Planner::new(AFTER, START);
+        let mut world = World::with_shelves(&[2, 2, 2]);
+        let successor = world.begin_move(shelf_id(0, 0), shelf_id(0, 1));
+        let situation = world.planner_input(&[(shelf_id(0, 1), unavailable())]);
+        let mut planner = Planner::new(REPLACE_DELAY, START);
         assert_eq!(planner.plan(&situation, START, WALL_MS).abandoned, []);
-        let later = planner.plan(&situation, ARRIVAL_STOPPED_MAX, WALL_MS);
-        assert_eq!(later.abandoned, [(arriving, "its shelf went away")]);
+        let later_decisions = planner.plan(&situation, INCOMING_STALL_TIMEOUT, WALL_MS);
+        assert_eq!(later_decisions.abandoned, [(successor, "its shelf went away")]);
     }
 }

@@ -95,25 +95,25 @@ impl Rebalance {
     #[must_use]
     pub fn after_command(self, command: RebalanceCommand, now_ms: u64) -> Self {
         use RebalanceState::{Idle, Paused, Running, Stopped};
-        let open = if self.is_active() { self } else { Self::default() };
+        let current = if self.is_active() { self } else { Self::default() };
         let (state, pace) = match (command, self.state) {
-            (RebalanceCommand::Start(pace), _) => (Running, pace.or(open.pace).or(Some(Pace::Normal))),
+            (RebalanceCommand::Start(pace), _) => (Running, pace.or(current.pace).or(Some(Pace::Normal))),
             // The planner restarts an automatic rebalance when it is due.
             (RebalanceCommand::Resume, Paused) if self.pace.is_none() => (Idle, None),
             (RebalanceCommand::StartAutomatic, Idle | Stopped) | (RebalanceCommand::Resume, Paused) => {
-                (Running, open.pace)
+                (Running, current.pace)
             }
-            (RebalanceCommand::Pause, Idle | Running | Stopped) => (Paused, open.pace),
-            (RebalanceCommand::Stop, Running | Paused) => (Stopped, open.pace),
-            (RebalanceCommand::Finish { since_ms }, Running) if since_ms == self.since_ms => (Idle, open.pace),
+            (RebalanceCommand::Pause, Idle | Running | Stopped) => (Paused, current.pace),
+            (RebalanceCommand::Stop, Running | Paused) => (Stopped, current.pace),
+            (RebalanceCommand::Finish { since_ms }, Running) if since_ms == self.since_ms => (Idle, current.pace),
             _ => return self,
         };
         Self {
             state,
             pace,
-            moved: open.moved,
+            moved: current.moved,
             since_ms: now_ms,
-            ran_ms: open.running_ms(now_ms),
+            ran_ms: current.running_ms(now_ms),
         }
     }
 }
@@ -158,13 +158,13 @@ mod tests {
         let run = Rebalance::default().after_command(RebalanceCommand::StartAutomatic, 100);
         let finish = RebalanceCommand::Finish { since_ms: 100 };
         assert_eq!(run.after_command(finish, 300).state, RebalanceState::Idle);
-        for order in [RebalanceCommand::Pause, RebalanceCommand::Start(None)] {
-            let ordered = run.after_command(order, 200);
+        for admin_command in [RebalanceCommand::Pause, RebalanceCommand::Start(None)] {
+            let after_admin = run.after_command(admin_command, 200);
             assert_eq!(
-                ordered
+                after_admin
                     .after_command(finish, 300)
                     .after_command(RebalanceCommand::StartAutomatic, 300),
-                ordered
+                after_admin
             );
         }
     }

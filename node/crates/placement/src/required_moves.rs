@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use mail_model::{ReplicaId, ShelfId};
 
 use crate::assignment::{Assignment, Groups, Stage};
-use crate::limits::ARRIVING_PER_SHELF_MAX;
+use crate::limits::INCOMING_PER_SHELF_MAX;
 use crate::sites::{SharedDomains, ShelfSite, place_one};
 use crate::succession::{is_changing, seats};
 
@@ -80,7 +80,7 @@ pub(crate) struct PlacementView<'a> {
     /// The use of each shelf. Missing shelves count as closed.
     pub(crate) uses: &'a BTreeMap<ShelfId, ShelfUse>,
     /// The shelves grouped by kind. Shelves of one kind have the same node and labels, so they are equally safe.
-    kinds: Vec<Vec<&'a ShelfSite>>,
+    sites_by_kind: Vec<Vec<&'a ShelfSite>>,
     /// Each shelf with the index of its kind.
     by_shelf: BTreeMap<ShelfId, (&'a ShelfSite, usize)>,
 }
@@ -99,7 +99,7 @@ pub(crate) struct Risk {
     /// The domains shared with other voters, if the replica is a voter. They determine which failures the group survives.
     pub(crate) voters: SharedDomains,
     /// The domains shared with all other replicas, including learners.
-    all: SharedDomains,
+    all_replicas: SharedDomains,
 }
 
 /// The shelves of the other replicas of a group, as one replica sees them. The flag says that both replicas vote.
@@ -111,12 +111,12 @@ impl Neighbours<'_> {
         let voters = self.0.iter().filter(|(_, both_vote)| *both_vote);
         Risk {
             voters: SharedDomains::of(site, voters.map(|(other, _)| *other)),
-            all: SharedDomains::of(site, self.0.iter().map(|(other, _)| *other)),
+            all_replicas: SharedDomains::of(site, self.0.iter().map(|(other, _)| *other)),
         }
     }
 
-    fn include_shelf(&self, shelf: ShelfId) -> bool {
-        self.0.iter().any(|(spot, _)| spot.shelf == shelf)
+    fn contains_shelf(&self, shelf: ShelfId) -> bool {
+        self.0.iter().any(|(site, _)| site.shelf == shelf)
     }
 }
 
@@ -124,27 +124,27 @@ impl Neighbours<'_> {
 pub(crate) struct Loads(BTreeMap<ShelfId, (u64, usize)>);
 
 impl Loads {
-    pub(crate) fn of(groups: &Groups) -> Self {
+    pub(crate) fn from_groups(groups: &Groups) -> Self {
         let mut loads = Self(BTreeMap::new());
         for row in groups.values().flatten().filter(|row| !row.retired) {
-            let (all, arriving) = loads.0.entry(row.place.shelf).or_default();
-            *all += 1;
-            *arriving += usize::from(row.stage != Stage::Member);
+            let (total_count, incoming_count) = loads.0.entry(row.place.shelf).or_default();
+            *total_count += 1;
+            *incoming_count += usize::from(row.stage != Stage::Member);
         }
         loads
     }
 
     fn total(&self, shelf: ShelfId) -> u64 {
-        self.0.get(&shelf).map_or(0, |(all, _)| *all)
+        self.0.get(&shelf).map_or(0, |(total_count, _)| *total_count)
     }
 
     fn incoming(&self, shelf: ShelfId) -> usize {
-        self.0.get(&shelf).map_or(0, |(_, arriving)| *arriving)
+        self.0.get(&shelf).map_or(0, |(_, incoming_count)| *incoming_count)
     }
 
     fn add(&mut self, shelf: ShelfId) {
-        let (all, arriving) = self.0.entry(shelf).or_default();
-        (*all, *arriving) = (*all + 1, *arriving + 1);
+        let (total_count, incoming_count) = self.0.entry(shelf).or_default();
+        (*total_count, *incoming_count) = (*total_count + 1, *incoming_count + 1);
     }
 }
 
@@ -163,13 +163,13 @@ impl<'a> PlacementView<'a> {
             sites,
             groups,
             uses,
-            kinds,
+            sites_by_kind: kinds,
             by_shelf,
         }
     }
 
     pub(crate) fn site(&self, shelf: ShelfId) -> Option<&'a ShelfSite> {
-        self.site_and_kind(shelf).map(|(spot, _)| spot)
+        self.site_and_kind(shelf).map(|(site, _)| site)
     }
 
     pub(crate) fn site_and_kind(&self, shelf: ShelfId) -> Option<(&'a ShelfSite, usize)> {
@@ -178,66 +178,70 @@ impl<'a> PlacementView<'a> {
 
     /// Returns the required moves. A replica in `just_lost` is skipped while its own shelf is not yet ready for the successor.
     pub(crate) fn required_moves(&self, just_lost: &BTreeSet<ReplicaId>) -> Plan {
-        self.required_moves_up_to(just_lost, ARRIVING_PER_SHELF_MAX)
+        self.required_moves_up_to(just_lost, INCOMING_PER_SHELF_MAX)
     }
 
     /// Like `required_moves`, with at most `incoming_max` incoming replicas per shelf.
-    pub(crate) fn required_moves_up_to(&self, just_lost: &BTreeSet<ReplicaId>, arriving_max: usize) -> Plan {
-        let (mut plan, mut loads) = (Plan::default(), Loads::of(self.groups));
-        let mut filling_moves = self.groups.values().any(|rows| self.is_leaving_a_filling_shelf(rows));
-        let stable = self.groups.iter().filter(|(group, rows)| !is_changing(rows, **group));
-        let ready = stable.filter(|(_, rows)| !self.awaits_its_shelf(rows, just_lost));
-        let seats = ready.flat_map(|(group, rows)| seats(rows, *group));
-        let mut leaving: Vec<_> = seats
+    pub(crate) fn required_moves_up_to(&self, just_lost: &BTreeSet<ReplicaId>, incoming_max: usize) -> Plan {
+        let (mut plan, mut loads) = (Plan::default(), Loads::from_groups(self.groups));
+        let mut has_filling_move = self.groups.values().any(|rows| self.is_leaving_a_filling_shelf(rows));
+        let stable_groups = self.groups.iter().filter(|(group, rows)| !is_changing(rows, **group));
+        let ready_groups = stable_groups.filter(|(_, rows)| !self.is_waiting_for_original_shelf(rows, just_lost));
+        let seats = ready_groups.flat_map(|(group, rows)| seats(rows, *group));
+        let mut candidates: Vec<_> = seats
             .filter_map(|seat| Some((self.move_reason(&seat)?, seat)))
             .collect();
-        leaving.sort_by_key(|(why, _)| *why);
-        let mut decided = BTreeSet::new();
-        for (why, from) in leaving {
-            if decided.contains(&from.group) {
+        candidates.sort_by_key(|(move_reason, _)| *move_reason);
+        let mut decided_groups = BTreeSet::new();
+        for (move_reason, from) in candidates {
+            if decided_groups.contains(&from.group) {
                 continue;
             }
-            let to = self.choose_target(&from, why, &loads);
-            let Some(to) = to.filter(|to| self.may_move(&from, *to, why)) else {
+            let to = self.choose_target(&from, move_reason, &loads);
+            let Some(to) = to.filter(|to| self.may_move(&from, *to, move_reason)) else {
                 plan.unplaceable
-                    .extend(matches!(why, MoveReason::Lost | MoveReason::Drained).then_some(from));
+                    .extend(matches!(move_reason, MoveReason::Lost | MoveReason::Drained).then_some(from));
                 // While a group lacks a replica, none of its other replicas moves.
-                decided.extend((why == MoveReason::Lost).then_some(from.group));
+                decided_groups.extend((move_reason == MoveReason::Lost).then_some(from.group));
                 continue;
             };
-            decided.insert(from.group);
-            if loads.incoming(to) >= arriving_max || why == MoveReason::Filling && filling_moves {
+            decided_groups.insert(from.group);
+            if loads.incoming(to) >= incoming_max || move_reason == MoveReason::Filling && has_filling_move {
                 continue;
             }
-            filling_moves |= why == MoveReason::Filling;
+            has_filling_move |= move_reason == MoveReason::Filling;
             loads.add(to);
-            plan.moves.push(Move { from, to, reason: why });
+            plan.moves.push(Move {
+                from,
+                to,
+                reason: move_reason,
+            });
         }
         plan
     }
 
     /// Whether replanning would choose another shelf for a successor whose shelf is full. Assumes that this successor's data is
     /// removed.
-    pub(crate) fn would_go_elsewhere(&self, arriving: &Assignment) -> bool {
-        let rows = self.groups.get(&arriving.group).into_iter().flatten();
-        let others: Vec<Assignment> = rows.filter(|row| row.replica != arriving.replica).copied().collect();
-        let before = others
+    pub(crate) fn would_go_elsewhere(&self, successor: &Assignment) -> bool {
+        let rows = self.groups.get(&successor.group).into_iter().flatten();
+        let other_rows: Vec<Assignment> = rows.filter(|row| row.replica != successor.replica).copied().collect();
+        let predecessor = other_rows
             .iter()
-            .find(|row| Some(row.replica) == arriving.succeeds)
+            .find(|row| Some(row.replica) == successor.succeeds)
             .copied();
-        let Some(before) = before else { return false };
+        let Some(predecessor) = predecessor else { return false };
         let (mut groups, mut uses) = (self.groups.clone(), self.uses.clone());
-        groups.insert(arriving.group, others);
-        uses.insert(arriving.place.shelf, ShelfUse::WasFilling);
+        groups.insert(successor.group, other_rows);
+        uses.insert(successor.place.shelf, ShelfUse::WasFilling);
         let replanned = PlacementView::new(self.sites, &groups, &uses);
-        let loads = Loads::of(&groups);
-        let why = replanned.move_reason(&before);
-        let to = why.and_then(|why| replanned.choose_target(&before, why, &loads));
-        to != Some(arriving.place.shelf)
+        let loads = Loads::from_groups(&groups);
+        let reason = replanned.move_reason(&predecessor);
+        let to = reason.and_then(|reason| replanned.choose_target(&predecessor, reason, &loads));
+        to != Some(successor.place.shelf)
     }
 
     /// Whether a group has just lost a replica whose shelf is not yet ready for the successor.
-    fn awaits_its_shelf(&self, rows: &[Assignment], just_lost: &BTreeSet<ReplicaId>) -> bool {
+    fn is_waiting_for_original_shelf(&self, rows: &[Assignment], just_lost: &BTreeSet<ReplicaId>) -> bool {
         let is_ready = |row: &Assignment| {
             matches!(
                 self.use_of(row.place.shelf),
@@ -265,29 +269,35 @@ impl<'a> PlacementView<'a> {
 
     /// Whether one of a group's replicas is moving off a shelf that is filling up.
     fn is_leaving_a_filling_shelf(&self, rows: &[Assignment]) -> bool {
-        let arriving = rows.iter().filter(|row| !row.retired && row.stage != Stage::Member);
-        let left: Vec<_> = arriving.filter_map(|row| row.succeeds).collect();
+        let incoming = rows.iter().filter(|row| !row.retired && row.stage != Stage::Member);
+        let predecessors: Vec<_> = incoming.filter_map(|row| row.succeeds).collect();
         let mut filling = rows
             .iter()
             .filter(|row| !row.retired && self.use_of(row.place.shelf) == ShelfUse::Filling);
-        filling.any(|row| left.contains(&row.replica))
+        filling.any(|row| predecessors.contains(&row.replica))
     }
 
     /// The neighbours of `assignment`, in a group that has these `rows`.
-    pub(crate) fn neighbours(&self, rows: &[Assignment], of: &Assignment) -> Neighbours<'a> {
-        let others = rows.iter().filter(|row| !row.retired && row.replica != of.replica);
-        let spots = others.filter_map(|row| Some((self.site(row.place.shelf)?, row.votes && of.votes)));
-        Neighbours(spots.collect())
+    pub(crate) fn neighbours(&self, rows: &[Assignment], assignment: &Assignment) -> Neighbours<'a> {
+        let others = rows
+            .iter()
+            .filter(|row| !row.retired && row.replica != assignment.replica);
+        let neighbour_sites =
+            others.filter_map(|row| Some((self.site(row.place.shelf)?, row.votes && assignment.votes)));
+        Neighbours(neighbour_sites.collect())
     }
 
-    fn neighbours_of(&self, of: &Assignment) -> Neighbours<'a> {
-        self.neighbours(self.groups.get(&of.group).map_or(&[], Vec::as_slice), of)
+    fn neighbours_of(&self, assignment: &Assignment) -> Neighbours<'a> {
+        self.neighbours(
+            self.groups.get(&assignment.group).map_or(&[], Vec::as_slice),
+            assignment,
+        )
     }
 
-    fn can_accept(&self, shelf: ShelfId, from: &Assignment, why: MoveReason) -> bool {
+    fn can_accept(&self, shelf: ShelfId, from: &Assignment, reason: MoveReason) -> bool {
         match self.use_of(shelf) {
             // The shelf may have been full, and the replicas that left it would move back.
-            ShelfUse::WasFilling if why == MoveReason::Filling => false,
+            ShelfUse::WasFilling if reason == MoveReason::Filling => false,
             ShelfUse::Open | ShelfUse::WasFilling => from.retired || shelf != from.place.shelf,
             // Placing two replicas on one node for lack of another shelf would be riskier.
             ShelfUse::OnProbation => from.retired,
@@ -298,36 +308,36 @@ impl<'a> PlacementView<'a> {
     }
 
     /// The best shelf for a successor. For a lost replica, this may be the original shelf.
-    pub(crate) fn choose_target(&self, from: &Assignment, why: MoveReason, loads: &Loads) -> Option<ShelfId> {
-        let was_at = from.retired.then_some(from.place.shelf);
+    pub(crate) fn choose_target(&self, from: &Assignment, reason: MoveReason, loads: &Loads) -> Option<ShelfId> {
+        let previous_shelf = from.retired.then_some(from.place.shelf);
         let neighbours = self.neighbours_of(from);
-        let beside: Vec<ShelfId> = neighbours.0.iter().map(|(spot, _)| spot.shelf).collect();
+        let neighbour_shelves: Vec<ShelfId> = neighbours.0.iter().map(|(site, _)| site.shelf).collect();
         let is_free =
-            |spot: &&ShelfSite| self.can_accept(spot.shelf, from, why) && !neighbours.include_shelf(spot.shelf);
-        let free = self.sites.iter().filter(is_free);
-        let risks: BTreeMap<ShelfId, Risk> = free.map(|spot| (spot.shelf, neighbours.risk(spot))).collect();
-        let least = risks.values().min()?;
-        let best = |may_have_filled: bool| {
+            |site: &&ShelfSite| self.can_accept(site.shelf, from, reason) && !neighbours.contains_shelf(site.shelf);
+        let free_sites = self.sites.iter().filter(is_free);
+        let risks: BTreeMap<ShelfId, Risk> = free_sites.map(|site| (site.shelf, neighbours.risk(site))).collect();
+        let lowest_risk = risks.values().min()?;
+        let best_shelf = |allow_recently_full: bool| {
             place_one(
                 self.sites,
                 |shelf| loads.total(shelf),
-                &beside,
-                was_at,
-                |spot| {
-                    risks.get(&spot.shelf) == Some(least)
-                        && (may_have_filled || self.use_of(spot.shelf) != ShelfUse::WasFilling)
+                &neighbour_shelves,
+                previous_shelf,
+                |site| {
+                    risks.get(&site.shelf) == Some(lowest_risk)
+                        && (allow_recently_full || self.use_of(site.shelf) != ShelfUse::WasFilling)
                 },
             )
         };
         // A shelf that was filling has few replicas, but it would fill up again.
-        best(false).or_else(|| best(true))
+        best_shelf(false).or_else(|| best_shelf(true))
     }
 
-    fn may_move(&self, from: &Assignment, to: ShelfId, why: MoveReason) -> bool {
-        match why {
+    fn may_move(&self, from: &Assignment, to: ShelfId, reason: MoveReason) -> bool {
+        match reason {
             MoveReason::Lost | MoveReason::Crowded => true,
             MoveReason::Drained => {
-                !self.weakens(from, to) || self.use_of(from.place.shelf) == ShelfUse::DrainedAtAnyRisk
+                !self.reduces_fault_tolerance(from, to) || self.use_of(from.place.shelf) == ShelfUse::DrainedAtAnyRisk
             }
             MoveReason::Away | MoveReason::Filling | MoveReason::Spread => {
                 self.risk(from, to) <= self.risk(from, from.place.shelf)
@@ -336,28 +346,31 @@ impl<'a> PlacementView<'a> {
     }
 
     /// Whether this move reduces the group's fault tolerance.
-    pub(crate) fn weakens(&self, from: &Assignment, to: ShelfId) -> bool {
+    pub(crate) fn reduces_fault_tolerance(&self, from: &Assignment, to: ShelfId) -> bool {
         self.risk(from, to).voters > self.risk(from, from.place.shelf).voters
     }
 
     /// See [`MoveReason::Crowded`].
     fn is_crowded(&self, seat: &Assignment) -> bool {
-        let Some(spot) = self.site(seat.place.shelf) else {
+        let Some(current_site) = self.site(seat.place.shelf) else {
             return false;
         };
         let neighbours = self.neighbours_of(seat);
-        let here = neighbours.risk(spot).voters;
-        let safer = self.kinds.iter().filter(|kind| neighbours.risk(kind[0]).voters < here);
+        let current_sharing = neighbours.risk(current_site).voters;
+        let safer_kinds = self
+            .sites_by_kind
+            .iter()
+            .filter(|kind| neighbours.risk(kind[0]).voters < current_sharing);
         let is_free = |to: &&ShelfSite| {
-            self.can_accept(to.shelf, seat, MoveReason::Crowded) && !neighbours.include_shelf(to.shelf)
+            self.can_accept(to.shelf, seat, MoveReason::Crowded) && !neighbours.contains_shelf(to.shelf)
         };
-        here > SharedDomains::default() && safer.flatten().any(is_free)
+        current_sharing > SharedDomains::default() && safer_kinds.flatten().any(is_free)
     }
 
     /// The risk of a replica if it were on `shelf`.
-    fn risk(&self, of: &Assignment, shelf: ShelfId) -> Risk {
+    fn risk(&self, assignment: &Assignment, shelf: ShelfId) -> Risk {
         self.site(shelf)
-            .map(|spot| self.neighbours_of(of).risk(spot))
+            .map(|shelf_site| self.neighbours_of(assignment).risk(shelf_site))
             .unwrap_or_default()
     }
 }

@@ -74,13 +74,13 @@ pub fn replication_default(shelves: usize) -> usize {
 
 /// The number of voters of the system group: odd, on up to five nodes, and at least the default of a mail group.
 fn system_voters(nodes: usize, shelves: usize) -> usize {
-    let on_nodes = nodes.min(SYSTEM_VOTERS_MAX);
-    let odd = if on_nodes % 2 == 1 {
-        on_nodes
+    let node_limit = nodes.min(SYSTEM_VOTERS_MAX);
+    let odd_count = if node_limit % 2 == 1 {
+        node_limit
     } else {
-        on_nodes.saturating_sub(1)
+        node_limit.saturating_sub(1)
     };
-    odd.max(replication_default(shelves))
+    odd_count.max(replication_default(shelves))
 }
 
 /// Places the system group and `groups` mail groups of `replication` voters each. A group's first replica bootstraps it, and
@@ -115,15 +115,21 @@ pub(crate) fn place_one(
     can_accept: impl Fn(&ShelfSite) -> bool,
 ) -> Option<ShelfId> {
     let mut table = LoadTable::new(sites);
-    table.load = sites.iter().map(|spot| replica_count(spot.shelf)).collect();
-    for at in 0..sites.len() {
-        table.node_load(at).replicas += table.load[at];
+    table.load = sites.iter().map(|site| replica_count(site.shelf)).collect();
+    for index in 0..sites.len() {
+        table.node_load(index).replicas += table.load[index];
     }
-    let (chosen, free): (Vec<usize>, Vec<usize>) =
-        (0..sites.len()).partition(|at| neighbours.contains(&sites[*at].shelf));
-    let free = free.into_iter().filter(|at| can_accept(&sites[*at]));
-    let is_elsewhere = |at: usize| Some(sites[at].shelf) != previous_shelf;
-    let best = free.min_by_key(|at| (table.shared(*at, &chosen), is_elsewhere(*at), table.load_key(*at)))?;
+    let (neighbour_indexes, candidates): (Vec<usize>, Vec<usize>) =
+        (0..sites.len()).partition(|index| neighbours.contains(&sites[*index].shelf));
+    let candidates = candidates.into_iter().filter(|index| can_accept(&sites[*index]));
+    let is_elsewhere = |index: usize| Some(sites[index].shelf) != previous_shelf;
+    let best = candidates.min_by_key(|index| {
+        (
+            table.shared_domains(*index, &neighbour_indexes),
+            is_elsewhere(*index),
+            table.load_key(*index),
+        )
+    })?;
     Some(sites[best].shelf)
 }
 
@@ -154,39 +160,49 @@ pub(crate) struct SharedDomains {
 }
 
 impl<'a> LoadTable<'a> {
-    fn new(spots: &'a [ShelfSite]) -> Self {
+    fn new(shelf_sites: &'a [ShelfSite]) -> Self {
         let mut nodes: BTreeMap<NodeId, NodeLoad> = BTreeMap::new();
-        for spot in spots {
-            nodes.entry(spot.node).or_default().weight += u64::from(spot.weight);
+        for site in shelf_sites {
+            nodes.entry(site.node).or_default().weight += u64::from(site.weight);
         }
         Self {
-            sites: spots,
-            load: vec![0; spots.len()],
-            bootstrap_counts: vec![0; spots.len()],
+            sites: shelf_sites,
+            load: vec![0; shelf_sites.len()],
+            bootstrap_counts: vec![0; shelf_sites.len()],
             nodes,
         }
     }
 
-    fn place_group(&mut self, id: GroupId, voters: usize, everywhere: bool, next_replica: &mut ReplicaId) -> GroupPlan {
-        let mut chosen = self.choose(voters.min(self.sites.len()));
-        chosen.sort_by_key(|at| {
+    fn place_group(
+        &mut self,
+        id: GroupId,
+        voters: usize,
+        on_every_node: bool,
+        next_replica: &mut ReplicaId,
+    ) -> GroupPlan {
+        let mut chosen = self.choose_voter_shelves(voters.min(self.sites.len()));
+        chosen.sort_by_key(|index| {
             (
-                self.nodes[&self.sites[*at].node].bootstrap_count,
-                self.bootstrap_counts[*at],
-                *at,
+                self.nodes[&self.sites[*index].node].bootstrap_count,
+                self.bootstrap_counts[*index],
+                *index,
             )
         });
         if let Some(first) = chosen.first() {
             self.bootstrap_counts[*first] += 1;
             self.node_load(*first).bootstrap_count += 1;
         }
-        let learners = if everywhere { self.learners(&chosen) } else { Vec::new() };
-        let mut assign = |at: usize| {
-            self.load[at] += 1;
-            self.node_load(at).replicas += 1;
+        let learners = if on_every_node {
+            self.choose_learner_shelves(&chosen)
+        } else {
+            Vec::new()
+        };
+        let mut assign = |index: usize| {
+            self.load[index] += 1;
+            self.node_load(index).replicas += 1;
             let replica = *next_replica;
             next_replica.0 += 1;
-            (replica, self.sites[at].place())
+            (replica, self.sites[index].place())
         };
         GroupPlan {
             group: id,
@@ -197,25 +213,27 @@ impl<'a> LoadTable<'a> {
     }
 
     /// Shelves for the voters of one group.
-    fn choose(&self, voters: usize) -> Vec<usize> {
+    fn choose_voter_shelves(&self, voters: usize) -> Vec<usize> {
         let mut best: Option<(SharedDomains, Vec<usize>)> = None;
-        let mut firsts: Vec<usize> = (0..self.sites.len()).collect();
-        firsts.sort_by_key(|at| self.load_key(*at));
-        for first in firsts {
+        let mut start_indexes: Vec<usize> = (0..self.sites.len()).collect();
+        start_indexes.sort_by_key(|index| self.load_key(*index));
+        for first in start_indexes {
             let mut chosen = vec![first];
             let mut shared = SharedDomains::default();
             while chosen.len() < voters {
-                let left = (0..self.sites.len()).filter(|at| !chosen.contains(at));
-                let Some(next) = left.min_by_key(|at| (self.shared(*at, &chosen), self.load_key(*at))) else {
+                let candidates = (0..self.sites.len()).filter(|index| !chosen.contains(index));
+                let Some(next) =
+                    candidates.min_by_key(|index| (self.shared_domains(*index, &chosen), self.load_key(*index)))
+                else {
                     break;
                 };
-                shared = shared.plus(self.shared(next, &chosen));
+                shared = shared.plus(self.shared_domains(next, &chosen));
                 chosen.push(next);
             }
             if shared == SharedDomains::default() {
                 return chosen;
             }
-            if best.as_ref().is_none_or(|(least, _)| shared < *least) {
+            if best.as_ref().is_none_or(|(best_shared, _)| shared < *best_shared) {
                 best = Some((shared, chosen));
             }
         }
@@ -223,51 +241,52 @@ impl<'a> LoadTable<'a> {
     }
 
     /// The least loaded shelf of each node that has none of `chosen`.
-    fn learners(&self, chosen: &[usize]) -> Vec<usize> {
-        let served: BTreeSet<NodeId> = chosen.iter().map(|at| self.sites[*at].node).collect();
-        let others = self.nodes.keys().filter(|node| !served.contains(node));
-        let on = |node: &NodeId| {
+    fn choose_learner_shelves(&self, chosen: &[usize]) -> Vec<usize> {
+        let covered_nodes: BTreeSet<NodeId> = chosen.iter().map(|index| self.sites[*index].node).collect();
+        let other_nodes = self.nodes.keys().filter(|node| !covered_nodes.contains(node));
+        let least_loaded_on = |node: &NodeId| {
             (0..self.sites.len())
-                .filter(|at| self.sites[*at].node == *node)
-                .min_by_key(|at| self.load[*at])
+                .filter(|index| self.sites[*index].node == *node)
+                .min_by_key(|index| self.load[*index])
         };
-        others.filter_map(on).collect()
+        other_nodes.filter_map(least_loaded_on).collect()
     }
 
     /// Sort key for load: the shelf's weighted load, then its node's, then its index.
-    fn load_key(&self, at: usize) -> (u64, u64, usize) {
-        let node = &self.nodes[&self.sites[at].node];
-        let own = price(self.load[at] + 1, self.sites[at].weight.into());
-        (own, price(node.replicas + 1, node.weight), at)
+    fn load_key(&self, index: usize) -> (u64, u64, usize) {
+        let node = &self.nodes[&self.sites[index].node];
+        let shelf_price = price(self.load[index] + 1, self.sites[index].weight.into());
+        (shelf_price, price(node.replicas + 1, node.weight), index)
     }
 
-    fn shared(&self, at: usize, chosen: &[usize]) -> SharedDomains {
-        SharedDomains::of(&self.sites[at], chosen.iter().map(|other| &self.sites[*other]))
+    fn shared_domains(&self, index: usize, chosen: &[usize]) -> SharedDomains {
+        SharedDomains::of(&self.sites[index], chosen.iter().map(|other| &self.sites[*other]))
     }
 
-    fn node_load(&mut self, at: usize) -> &mut NodeLoad {
-        self.nodes.entry(self.sites[at].node).or_default()
+    fn node_load(&mut self, index: usize) -> &mut NodeLoad {
+        self.nodes.entry(self.sites[index].node).or_default()
     }
 }
 
 impl SharedDomains {
-    pub(crate) fn of<'s>(spot: &ShelfSite, others: impl Iterator<Item = &'s ShelfSite>) -> Self {
-        let same = |own: &Option<String>, other: &Option<String>| usize::from(own.is_some() && own == other);
-        let with = |other: &ShelfSite| Self {
-            nodes: usize::from(spot.node == other.node),
-            racks: same(&spot.labels.rack, &other.labels.rack),
-            enclosures: same(&spot.labels.enclosure, &other.labels.enclosure),
-            links: same(&spot.labels.link, &other.labels.link),
+    pub(crate) fn of<'s>(site: &ShelfSite, others: impl Iterator<Item = &'s ShelfSite>) -> Self {
+        let same_label =
+            |label: &Option<String>, other: &Option<String>| usize::from(label.is_some() && label == other);
+        let shared_with = |other: &ShelfSite| Self {
+            nodes: usize::from(site.node == other.node),
+            racks: same_label(&site.labels.rack, &other.labels.rack),
+            enclosures: same_label(&site.labels.enclosure, &other.labels.enclosure),
+            links: same_label(&site.labels.link, &other.labels.link),
         };
-        others.map(with).fold(Self::default(), Self::plus)
+        others.map(shared_with).fold(Self::default(), Self::plus)
     }
 
-    fn plus(self, more: Self) -> Self {
+    fn plus(self, other: Self) -> Self {
         Self {
-            nodes: self.nodes + more.nodes,
-            racks: self.racks + more.racks,
-            enclosures: self.enclosures + more.enclosures,
-            links: self.links + more.links,
+            nodes: self.nodes + other.nodes,
+            racks: self.racks + other.racks,
+            enclosures: self.enclosures + other.enclosures,
+            links: self.links + other.links,
         }
     }
 }

@@ -22,7 +22,7 @@ pub enum Drain {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ShelfCondition {
     /// The shelf is out of use, or its node does not answer.
-    pub is_away: bool,
+    pub is_unavailable: bool,
     /// The shelf should not lead.
     pub is_unfit: bool,
     /// The shelf's free-space class.
@@ -37,7 +37,7 @@ impl ShelfCondition {
         match self.free_space {
             _ if self.drain == Some(Drain::Safely) => ShelfUse::Drained,
             _ if self.drain == Some(Drain::AtAnyRisk) => ShelfUse::DrainedAtAnyRisk,
-            _ if self.is_away => ShelfUse::Closed,
+            _ if self.is_unavailable => ShelfUse::Closed,
             FreeSpaceClass::Enough if self.is_unfit => ShelfUse::OnProbation,
             FreeSpaceClass::Enough => ShelfUse::Open,
             FreeSpaceClass::NoReplicas => ShelfUse::Closed,

@@ -48,17 +48,17 @@ fn is_succeeded(rows: &[Assignment], row: &Assignment) -> bool {
     successors(rows, row).any(|successor| successor.stage == Stage::Member)
 }
 
-fn successors<'r>(rows: &'r [Assignment], of: &Assignment) -> impl Iterator<Item = &'r Assignment> {
-    let of = of.replica;
-    rows.iter().filter(move |row| row.succeeds == Some(of))
+fn successors<'r>(rows: &'r [Assignment], predecessor: &Assignment) -> impl Iterator<Item = &'r Assignment> {
+    let predecessor = predecessor.replica;
+    rows.iter().filter(move |row| row.succeeds == Some(predecessor))
 }
 
 /// The members that no successor has replaced yet.
 pub(crate) fn seat_holders(rows: &[Assignment], group: GroupId) -> impl Iterator<Item = &Assignment> {
-    let of_group = rows
+    let group_rows = rows
         .iter()
         .filter(move |row| row.group == group && row.stage == Stage::Member);
-    of_group.filter(|row| !is_succeeded(rows, row))
+    group_rows.filter(|row| !is_succeeded(rows, row))
 }
 
 /// The current target members of a group. A lost member stays until a successor can replace it.
@@ -69,10 +69,10 @@ pub fn wanted_members(rows: &[Assignment], group: GroupId) -> Members {
         let member = joining.next().unwrap_or(holder);
         (member.replica, (member.place, holder.votes))
     };
-    let new = rows
+    let new_seat_rows = rows
         .iter()
         .filter(|row| row.group == group && row.is_on_new_seat() && row.stage == Stage::Joining);
-    seat_holders(rows, group).chain(new).map(member).collect()
+    seat_holders(rows, group).chain(new_seat_rows).map(member).collect()
 }
 
 /// Whether a group has all its replicas and none is in transit.
@@ -84,10 +84,10 @@ pub fn is_complete_group(rows: &[Assignment], group: GroupId) -> bool {
 /// The locations of a group's replicas that can answer requests, and its level.
 #[must_use]
 pub fn group_plan(rows: &[Assignment], group: GroupId, level: Level) -> GroupPlan {
-    let of_group = rows
+    let group_rows = rows
         .iter()
         .filter(|row| row.group == group && !row.retired && row.stage != Stage::Planned);
-    let (voters, learners): (Vec<_>, Vec<_>) = of_group
+    let (voters, learners): (Vec<_>, Vec<_>) = group_rows
         .filter(|row| !is_succeeded(rows, row))
         .partition(|row| row.votes && row.stage == Stage::Member);
     let places = |rows: Vec<&Assignment>| rows.into_iter().map(|row| (row.replica, row.place)).collect();
@@ -110,15 +110,16 @@ pub fn vacancies(rows: &[Assignment], group: GroupId) -> Vec<Assignment> {
 /// Members of a group that have no pending successor, including lost members.
 #[must_use]
 pub fn seats(rows: &[Assignment], group: GroupId) -> Vec<Assignment> {
-    let alone = seat_holders(rows, group).filter(|row| successors(rows, row).all(|successor| successor.retired));
-    alone.copied().collect()
+    let without_successor =
+        seat_holders(rows, group).filter(|row| successors(rows, row).all(|successor| successor.retired));
+    without_successor.copied().collect()
 }
 
 /// Whether a group has a replica in transit or a pending vote change. No successor is planned for such a group.
 #[must_use]
 pub fn is_changing(rows: &[Assignment], group: GroupId) -> bool {
-    let mut of_group = rows.iter().filter(|row| row.group == group);
-    of_group.any(|row| !row.retired && row.stage != Stage::Member || row.vote_change.is_some())
+    let mut group_rows = rows.iter().filter(|row| row.group == group);
+    group_rows.any(|row| !row.retired && row.stage != Stage::Member || row.vote_change.is_some())
 }
 
 /// Checks that every group keeps a majority of intact voters if `lost` is retired.
@@ -132,9 +133,12 @@ pub fn may_retire(rows: &[Assignment], lost: &BTreeSet<ReplicaId>) -> Result<(),
         .map(|row| row.group)
         .collect();
     // While votes change, the group may have the old voters or the new ones.
-    let sides: [fn(&Assignment) -> bool; 2] = [|row| row.votes, Assignment::will_vote];
-    for (group, votes) in groups.into_iter().flat_map(|group| sides.map(|side| (group, side))) {
-        let voters: Vec<_> = seat_holders(rows, group).filter(|row| votes(row)).collect();
+    let voter_sets: [fn(&Assignment) -> bool; 2] = [|row| row.votes, Assignment::will_vote];
+    for (group, is_voter) in groups
+        .into_iter()
+        .flat_map(|group| voter_sets.map(|side| (group, side)))
+    {
+        let voters: Vec<_> = seat_holders(rows, group).filter(|row| is_voter(row)).collect();
         let is_intact = |row: &&&Assignment| !row.retired && !lost.contains(&row.replica);
         let loses_a_voter = voters.iter().any(|row| !row.retired && lost.contains(&row.replica));
         if loses_a_voter && voters.iter().filter(is_intact).count() * 2 <= voters.len() {
@@ -147,12 +151,12 @@ pub fn may_retire(rows: &[Assignment], lost: &BTreeSet<ReplicaId>) -> Result<(),
 /// Whether the retired successor `abandoned` never became a member and the next successor is on another shelf. A next successor
 /// on the same shelf reuses the abandoned successor's data.
 fn is_replanned_elsewhere(rows: &[Assignment], abandoned: &Assignment) -> bool {
-    let mut others = rows
+    let mut rows_elsewhere = rows
         .iter()
         .filter(|row| !row.retired && row.place.shelf != abandoned.place.shelf);
     abandoned.stage != Stage::Member
         && abandoned.succeeds.is_some()
-        && others.any(|row| row.succeeds == abandoned.succeeds)
+        && rows_elsewhere.any(|row| row.succeeds == abandoned.succeeds)
 }
 
 /// The steps that the node of `shelf` must take, given the replicas on that shelf. Steps are idempotent.
@@ -160,13 +164,13 @@ fn is_replanned_elsewhere(rows: &[Assignment], abandoned: &Assignment) -> bool {
 pub fn local_steps(rows: &[Assignment], shelf: ShelfId, on_shelf: &[StoredReplica]) -> Vec<LocalStep> {
     let mut steps = Vec::new();
     for row in rows.iter().filter(|row| row.place.shelf == shelf) {
-        let found = on_shelf.iter().find(|found| found.replica == row.replica);
-        if found.is_some_and(|found| found.group != row.group) {
+        let stored = on_shelf.iter().find(|stored| stored.replica == row.replica);
+        if stored.is_some_and(|stored| stored.group != row.group) {
             // The id was allocated twice because a directory lost the first allocation. This replica can never be created here.
             steps.extend((!row.retired).then_some(LocalStep::GiveUp(row.replica)));
             continue;
         }
-        steps.extend(match (row.retired, row.stage, found.map(|found| found.retired)) {
+        steps.extend(match (row.retired, row.stage, stored.map(|stored| stored.retired)) {
             (false, Stage::Planned, None) => Some(LocalStep::Make(row.replica, row.group)),
             (false, Stage::Planned, Some(false)) => Some(LocalStep::Announce(row.replica)),
             (false, Stage::Joining | Stage::Member, None) | (false, _, Some(true)) => {
@@ -217,9 +221,9 @@ mod tests {
         }
     }
 
-    fn successor(id: u8, of: u8, stage: Stage) -> Assignment {
+    fn successor(id: u8, predecessor: u8, stage: Stage) -> Assignment {
         Assignment {
-            succeeds: Some(ReplicaId(of.into())),
+            succeeds: Some(ReplicaId(predecessor.into())),
             stage,
             ..initial_replica(id)
         }
@@ -292,14 +296,14 @@ mod tests {
 
     #[test]
     fn node_creates_planned_replicas_and_gives_up_missing_ones() {
-        let steps = |row: Assignment, found: Option<bool>| {
-            let found = found.map(|retired| StoredReplica {
+        let steps = |row: Assignment, stored: Option<bool>| {
+            let stored = stored.map(|retired| StoredReplica {
                 replica: row.replica,
                 group: GROUP,
                 retired,
             });
             let rows = [row, initial_replica(8), initial_replica(9)];
-            local_steps(&rows, row.place.shelf, found.as_slice())
+            local_steps(&rows, row.place.shelf, stored.as_slice())
         };
         let id = ReplicaId(4);
         assert_eq!(
@@ -327,7 +331,7 @@ mod tests {
     fn abandoned_successor_is_removed_once_replanned_elsewhere() {
         let abandoned = retired(successor(4, 3, Stage::Joining));
         let steps = |next: Assignment| {
-            let found = StoredReplica {
+            let stored = StoredReplica {
                 replica: abandoned.replica,
                 group: GROUP,
                 retired: true,
@@ -339,27 +343,27 @@ mod tests {
                 abandoned,
                 next,
             ];
-            local_steps(&rows, abandoned.place.shelf, &[found])
+            local_steps(&rows, abandoned.place.shelf, &[stored])
         };
         let next = successor(5, 3, Stage::Planned);
         assert_eq!(steps(next), [LocalStep::Remove(abandoned.replica)]);
         // A successor on the same shelf reuses the abandoned replica's data.
-        let same = Assignment {
+        let same_shelf_successor = Assignment {
             place: abandoned.place,
             ..next
         };
-        assert_eq!(steps(same), [LocalStep::Make(next.replica, GROUP)]);
+        assert_eq!(steps(same_shelf_successor), [LocalStep::Make(next.replica, GROUP)]);
     }
 
     #[test]
     fn a_replica_of_another_group_under_the_same_id_is_left_alone() {
         let steps = |row: Assignment| {
-            let found = StoredReplica {
+            let stored = StoredReplica {
                 replica: row.replica,
                 group: GroupId(2),
                 retired: false,
             };
-            local_steps(&[row], row.place.shelf, &[found])
+            local_steps(&[row], row.place.shelf, &[stored])
         };
         let id = ReplicaId(4);
         assert_eq!(steps(successor(4, 3, Stage::Planned)), [LocalStep::GiveUp(id)]);
@@ -393,8 +397,8 @@ mod tests {
     fn advance(rows: &mut Vec<Assignment>) {
         if let Some(vacant) = vacancies(rows, GROUP).first().filter(|_| !is_changing(rows, GROUP)) {
             let id = u8::try_from(rows.len() + 1).expect("few");
-            let of = u8::try_from(vacant.replica.0).expect("few");
-            return rows.push(successor(id, of, Stage::Planned));
+            let predecessor = u8::try_from(vacant.replica.0).expect("few");
+            return rows.push(successor(id, predecessor, Stage::Planned));
         }
         if let Some(row) = rows.iter_mut().find(|row| !row.retired && row.stage != Stage::Member) {
             row.stage = if row.stage == Stage::Planned {

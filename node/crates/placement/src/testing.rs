@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
 
 use crate::balance::Balance;
-use crate::forecast::settled;
+use crate::forecast::groups_after_moves;
 use crate::required_moves::{PlacementView, Plan, ShelfUse};
 use crate::{Assignment, Groups, Labels, Move, PlannerInput, ShelfCondition, ShelfSite, Stage, place};
 
@@ -17,25 +17,28 @@ pub(crate) struct World {
 
 impl World {
     /// A newly bootstrapped cluster with the given number of shelves per node.
-    pub(crate) fn of(shelves: &[u8]) -> Self {
+    pub(crate) fn with_shelves(shelves: &[u8]) -> Self {
         let on_node = |(node, shelves): (u8, &u8)| {
-            let spot = move |shelf| ShelfSite {
+            let make_site = move |shelf| ShelfSite {
                 node: NodeId([node; 16]),
                 shelf: shelf_id(node, shelf),
                 labels: Labels::default(),
                 weight: 1,
             };
-            (0..*shelves).map(spot)
+            (0..*shelves).map(make_site)
         };
-        let spots: Vec<ShelfSite> = (0..).zip(shelves).flat_map(on_node).collect();
-        let plans = place(&spots, 16, 3, &mut ReplicaId(1));
+        let all_sites: Vec<ShelfSite> = (0..).zip(shelves).flat_map(on_node).collect();
+        let plans = place(&all_sites, 16, 3, &mut ReplicaId(1));
         Self {
             groups: plans
                 .iter()
                 .map(|plan| (plan.group, plan.assignments().collect()))
                 .collect(),
-            uses: spots.iter().map(|spot| (spot.shelf, ShelfUse::Open)).collect(),
-            sites: spots,
+            uses: all_sites
+                .iter()
+                .map(|make_site| (make_site.shelf, ShelfUse::Open))
+                .collect(),
+            sites: all_sites,
         }
     }
 
@@ -44,8 +47,8 @@ impl World {
     }
 
     /// The cluster with all shelves healthy except those in `overrides`.
-    pub(crate) fn situation(&self, overrides: &[(ShelfId, ShelfCondition)]) -> PlannerInput<'_> {
-        let healthy = self.sites.iter().map(|spot| (spot.shelf, ShelfCondition::default()));
+    pub(crate) fn planner_input(&self, overrides: &[(ShelfId, ShelfCondition)]) -> PlannerInput<'_> {
+        let healthy = self.sites.iter().map(|site| (site.shelf, ShelfCondition::default()));
         PlannerInput {
             sites: &self.sites,
             groups: &self.groups,
@@ -55,18 +58,20 @@ impl World {
 
     /// Applies planned moves until there are none. Returns their number.
     pub(crate) fn settle(&mut self) -> usize {
-        let mut taken = 0;
+        let mut move_count = 0;
         for _ in 0..1_000 {
-            let needed = self.required_moves().moves;
-            let moves: Vec<Move> = match needed.is_empty() {
-                true => Balance::new(&self.view(), settled(&self.groups)).take(1).collect(),
-                false => needed,
+            let required = self.required_moves().moves;
+            let moves: Vec<Move> = match required.is_empty() {
+                true => Balance::new(&self.view(), groups_after_moves(&self.groups))
+                    .take(1)
+                    .collect(),
+                false => required,
             };
             if moves.is_empty() {
-                return taken;
+                return move_count;
             }
-            taken += moves.len();
-            moves.into_iter().for_each(|found| self.apply_move(found));
+            move_count += moves.len();
+            moves.into_iter().for_each(|next_move| self.apply_move(next_move));
         }
         panic!("replica moves do not terminate");
     }
@@ -76,18 +81,18 @@ impl World {
             !self.groups_on(to).contains(&from.group),
             "a group has two replicas on one shelf"
         );
-        let spot = self
+        let site = self
             .sites
             .iter()
-            .find(|spot| spot.shelf == to)
+            .find(|site| site.shelf == to)
             .expect("a shelf of the cluster");
-        let place = spot.place();
-        let last = self.rows().map(|row| row.replica.0).max().unwrap_or(0);
+        let place = site.place();
+        let highest_id = self.rows().map(|row| row.replica.0).max().unwrap_or(0);
         let rows = self.groups.get_mut(&from.group).expect("a group of the cluster");
-        let before = rows.iter_mut().find(|row| row.replica == from.replica);
-        before.expect("the moved replica exists").retired = true;
+        let predecessor = rows.iter_mut().find(|row| row.replica == from.replica);
+        predecessor.expect("the moved replica exists").retired = true;
         rows.push(Assignment {
-            replica: ReplicaId(last + 1),
+            replica: ReplicaId(highest_id + 1),
             place,
             retired: false,
             succeeds: Some(from.replica),
@@ -98,17 +103,17 @@ impl World {
     /// Gives one replica on `from` a successor on `to` and leaves that move incomplete.
     pub(crate) fn begin_move(&mut self, from: ShelfId, to: ShelfId) -> Assignment {
         let can_move = |row: &&Assignment| row.place.shelf == from && !self.groups_on(to).contains(&row.group);
-        let before = *self.rows().find(can_move).expect("some replica can move");
-        let spot = self.sites.iter().find(|spot| spot.shelf == to);
-        let arriving = Assignment {
+        let predecessor = *self.rows().find(can_move).expect("some replica can move");
+        let site = self.sites.iter().find(|site| site.shelf == to);
+        let successor = Assignment {
             replica: ReplicaId(999),
-            place: spot.expect("a shelf of the cluster").place(),
-            succeeds: Some(before.replica),
+            place: site.expect("a shelf of the cluster").place(),
+            succeeds: Some(predecessor.replica),
             stage: Stage::Joining,
-            ..before
+            ..predecessor
         };
-        self.groups.entry(before.group).or_default().push(arriving);
-        arriving
+        self.groups.entry(predecessor.group).or_default().push(successor);
+        successor
     }
 
     pub(crate) fn rows(&self) -> impl Iterator<Item = &Assignment> {
@@ -120,18 +125,18 @@ impl World {
     }
 
     pub(crate) fn groups_on(&self, shelf: ShelfId) -> BTreeSet<GroupId> {
-        let here = self.rows().filter(|row| !row.retired && row.place.shelf == shelf);
-        here.map(|row| row.group).collect()
+        let rows_on_shelf = self.rows().filter(|row| !row.retired && row.place.shelf == shelf);
+        rows_on_shelf.map(|row| row.group).collect()
     }
 
     /// The number of replicas that share a node with another replica of their group, not counting the first on each node.
     pub(crate) fn shared_nodes(&self) -> usize {
-        let of_group = |rows: &Vec<Assignment>| {
+        let count_in_group = |rows: &Vec<Assignment>| {
             let rows = rows.iter().filter(|row| !row.retired);
             let nodes: Vec<NodeId> = rows.map(|row| row.place.node).collect();
             nodes.len() - nodes.iter().collect::<BTreeSet<_>>().len()
         };
-        self.groups.values().map(of_group).sum()
+        self.groups.values().map(count_in_group).sum()
     }
 }
 
@@ -139,9 +144,9 @@ pub(crate) fn shelf_id(node: u8, shelf: u8) -> ShelfId {
     ShelfId([16 * (node + 1) + shelf; 16])
 }
 
-pub(crate) fn away() -> ShelfCondition {
+pub(crate) fn unavailable() -> ShelfCondition {
     ShelfCondition {
-        is_away: true,
+        is_unavailable: true,
         ..ShelfCondition::default()
     }
 }

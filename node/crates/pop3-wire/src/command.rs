@@ -46,9 +46,9 @@ impl Command {
         }
         let line = &*mail_model::login_text(line);
         let (verb, argument) = line.split_once(' ').unwrap_or((line, ""));
-        let words: Vec<&str> = argument.split(' ').filter(|word| !word.is_empty()).collect();
+        let args: Vec<&str> = argument.split(' ').filter(|word| !word.is_empty()).collect();
         match verb.to_ascii_uppercase().as_str() {
-            "CAPA" => alone(Self::Capabilities, &words, "CAPA"),
+            "CAPA" => without_arguments(Self::Capabilities, &args, "CAPA"),
             "USER" => match argument.trim() {
                 "" => Err(BadCommand::Usage("USER name")),
                 name => Ok(Self::User(name.to_owned())),
@@ -56,24 +56,24 @@ impl Command {
             // A password may begin and end with spaces (RFC 1939 7).
             "PASS" if argument.is_empty() => Err(BadCommand::Usage("PASS password")),
             "PASS" => Ok(Self::Pass(Secret::new(argument.to_owned()))),
-            "AUTH" => read_auth(&words),
-            "STLS" => alone(Self::StartTls, &words, "STLS"),
-            "STAT" => alone(Self::Stat, &words, "STAT"),
-            "LIST" => Ok(Self::List(optional_number(&words, "LIST [message]")?)),
-            "UIDL" => Ok(Self::UniqueIds(optional_number(&words, "UIDL [message]")?)),
-            "RETR" => Ok(Self::Retrieve(one_number(&words, "RETR message")?)),
-            "DELE" => Ok(Self::Delete(one_number(&words, "DELE message")?)),
-            "TOP" => read_top(&words),
-            "RSET" => alone(Self::Reset, &words, "RSET"),
-            "NOOP" => alone(Self::Noop, &words, "NOOP"),
-            "QUIT" => alone(Self::Quit, &words, "QUIT"),
+            "AUTH" => read_auth(&args),
+            "STLS" => without_arguments(Self::StartTls, &args, "STLS"),
+            "STAT" => without_arguments(Self::Stat, &args, "STAT"),
+            "LIST" => Ok(Self::List(optional_number(&args, "LIST [message]")?)),
+            "UIDL" => Ok(Self::UniqueIds(optional_number(&args, "UIDL [message]")?)),
+            "RETR" => Ok(Self::Retrieve(one_number(&args, "RETR message")?)),
+            "DELE" => Ok(Self::Delete(one_number(&args, "DELE message")?)),
+            "TOP" => read_top(&args),
+            "RSET" => without_arguments(Self::Reset, &args, "RSET"),
+            "NOOP" => without_arguments(Self::Noop, &args, "NOOP"),
+            "QUIT" => without_arguments(Self::Quit, &args, "QUIT"),
             _ => Err(BadCommand::Unknown),
         }
     }
 }
 
-fn alone(command: Command, words: &[&str], usage: &'static str) -> Result<Command, BadCommand> {
-    match words {
+fn without_arguments(command: Command, args: &[&str], usage: &'static str) -> Result<Command, BadCommand> {
+    match args {
         [] => Ok(command),
         _ => Err(BadCommand::Usage(usage)),
     }
@@ -85,23 +85,23 @@ fn number(word: &str) -> Option<u64> {
     is_number.then(|| word.parse().unwrap_or(u64::MAX))
 }
 
-fn one_number(words: &[&str], usage: &'static str) -> Result<u64, BadCommand> {
-    match words {
+fn one_number(args: &[&str], usage: &'static str) -> Result<u64, BadCommand> {
+    match args {
         [word] => number(word).ok_or(BadCommand::Usage(usage)),
         _ => Err(BadCommand::Usage(usage)),
     }
 }
 
-fn optional_number(words: &[&str], usage: &'static str) -> Result<Option<u64>, BadCommand> {
-    match words {
+fn optional_number(args: &[&str], usage: &'static str) -> Result<Option<u64>, BadCommand> {
+    match args {
         [] => Ok(None),
-        words => one_number(words, usage).map(Some),
+        args => one_number(args, usage).map(Some),
     }
 }
 
-fn read_top(words: &[&str]) -> Result<Command, BadCommand> {
+fn read_top(args: &[&str]) -> Result<Command, BadCommand> {
     let usage = BadCommand::Usage("TOP message lines");
-    let [message, lines] = words else {
+    let [message, lines] = args else {
         return Err(usage);
     };
     let number = number(message).zip(self::number(lines)).ok_or(usage)?;
@@ -111,16 +111,16 @@ fn read_top(words: &[&str]) -> Result<Command, BadCommand> {
     })
 }
 
-fn read_auth(words: &[&str]) -> Result<Command, BadCommand> {
-    let (mechanism, initial) = match *words {
+fn read_auth(args: &[&str]) -> Result<Command, BadCommand> {
+    let (mechanism, initial_response) = match *args {
         [mechanism] => (mechanism, None),
         [mechanism, word] => {
-            let initial = Response::initial(word.as_bytes()).ok_or(BadCommand::Base64)?;
-            (mechanism, Some(initial))
+            let initial_response = Response::initial(word.as_bytes()).ok_or(BadCommand::Base64)?;
+            (mechanism, Some(initial_response))
         }
         _ => return Err(BadCommand::Usage("AUTH mechanism [initial-response]")),
     };
-    Ok(Command::Auth(mechanism.to_owned(), initial))
+    Ok(Command::Auth(mechanism.to_owned(), initial_response))
 }
 
 #[cfg(test)]
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn each_fault_has_its_own_answer() {
+    fn each_invalid_command_has_its_own_error() {
         for (line, fault) in [
             (&b""[..], BadCommand::Unknown),
             (b"APOP ann 00", BadCommand::Unknown),
@@ -176,8 +176,11 @@ mod tests {
     #[test]
     fn a_trace_shows_no_password() {
         for line in ["PASS hunter2", "AUTH PLAIN AGFubgBodW50ZXIy"] {
-            let shown = format!("{:?}", Command::read(line.as_bytes()));
-            assert!(shown.contains("(..)") && !shown.contains("hunter2"), "{shown}");
+            let debug_output = format!("{:?}", Command::read(line.as_bytes()));
+            assert!(
+                debug_output.contains("(..)") && !debug_output.contains("hunter2"),
+                "{debug_output}"
+            );
         }
     }
 }

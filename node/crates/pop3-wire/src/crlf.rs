@@ -103,10 +103,10 @@ mod tests {
             (b"\n\n", 4),
             (b"a\0b\r\n.\r\n", 8),
         ] {
-            for step in 1..5 {
+            for chunk_size in 1..5 {
                 let mut size = CrlfSize::new();
-                message.chunks(step).for_each(|piece| size.push(piece));
-                assert_eq!(size.finish(), octets, "{message:?} by {step}");
+                message.chunks(chunk_size).for_each(|piece| size.push(piece));
+                assert_eq!(size.finish(), octets, "{message:?} by {chunk_size}");
             }
         }
     }

@@ -8,14 +8,14 @@ use crate::crlf::{CrlfForm, Piece};
 #[derive(Clone, Debug)]
 pub(crate) struct DotEncoder {
     form: CrlfForm,
-    cut: Cut,
+    truncation: Truncation,
     is_line_start: bool,
     octets: u64,
 }
 
 /// Where the message is truncated for the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Cut {
+enum Truncation {
     /// The whole message is sent.
     Never,
     /// This many lines after the empty line that ends the header. That line has not been seen yet.
@@ -27,18 +27,18 @@ enum Cut {
 impl DotEncoder {
     /// Creates an encoder for the whole message.
     pub(crate) fn whole() -> Self {
-        Self::with(Cut::Never)
+        Self::with_truncation(Truncation::Never)
     }
 
     /// Creates an encoder for the header, the empty line and `lines` lines of the body (RFC 1939 7, TOP).
     pub(crate) fn top(lines: u64) -> Self {
-        Self::with(Cut::AfterHeader(lines))
+        Self::with_truncation(Truncation::AfterHeader(lines))
     }
 
-    fn with(cut: Cut) -> Self {
+    fn with_truncation(cut: Truncation) -> Self {
         Self {
             form: CrlfForm::default(),
-            cut,
+            truncation: cut,
             is_line_start: true,
             octets: 0,
         }
@@ -49,7 +49,7 @@ impl DotEncoder {
         let mut form = std::mem::take(&mut self.form);
         form.push(bytes, |piece| self.put(piece, output));
         self.form = form;
-        !self.is_enough()
+        !self.is_complete()
     }
 
     /// Ends the message and the reply. Returns the octets sent, excluding the dots added by dot-stuffing.
@@ -61,12 +61,12 @@ impl DotEncoder {
         self.octets
     }
 
-    fn is_enough(&self) -> bool {
-        self.cut == Cut::After(0)
+    fn is_complete(&self) -> bool {
+        self.truncation == Truncation::After(0)
     }
 
     fn put(&mut self, piece: Piece<'_>, output: &mut BytesMut) {
-        if self.is_enough() {
+        if self.is_complete() {
             return;
         }
         match piece {
@@ -81,9 +81,9 @@ impl DotEncoder {
             Piece::LineEnd => {
                 output.put_slice(b"\r\n");
                 self.octets += 2;
-                self.cut = match self.cut {
-                    Cut::AfterHeader(lines) if self.is_line_start => Cut::After(lines),
-                    Cut::After(lines) => Cut::After(lines - 1),
+                self.truncation = match self.truncation {
+                    Truncation::AfterHeader(lines) if self.is_line_start => Truncation::After(lines),
+                    Truncation::After(lines) => Truncation::After(lines - 1),
                     cut => cut,
                 };
                 self.is_line_start = true;
@@ -104,7 +104,7 @@ impl TopEnd {
     }
 
     /// Consumes the next bytes of the message. Returns true if TOP needs no further bytes.
-    pub fn is_in(&mut self, bytes: &[u8]) -> bool {
+    pub fn is_reached_in(&mut self, bytes: &[u8]) -> bool {
         !self.0.push(bytes, &mut BytesMut::new())
     }
 }
@@ -113,9 +113,9 @@ impl TopEnd {
 mod tests {
     use super::*;
 
-    fn encode(mut encoder: DotEncoder, message: &[u8], step: usize) -> (String, u64) {
+    fn encode(mut encoder: DotEncoder, message: &[u8], chunk_size: usize) -> (String, u64) {
         let mut output = BytesMut::new();
-        for piece in message.chunks(step) {
+        for piece in message.chunks(chunk_size) {
             if !encoder.push(piece, &mut output) {
                 break;
             }
@@ -125,16 +125,16 @@ mod tests {
     }
 
     #[test]
-    fn line_ends_are_mended_and_dots_stuffed() {
-        for step in 1..9 {
+    fn line_endings_are_normalized_and_dots_stuffed() {
+        for chunk_size in 1..9 {
             for (message, sent, octets) in [
                 ("", ".\r\n", 0),
                 (".", "..\r\n.\r\n", 3),
                 ("a\n.b\r..c\r\n.", "a\r\n..b\r\n...c\r\n..\r\n.\r\n", 15),
                 ("a\r\r\n.\n", "a\r\n\r\n..\r\n.\r\n", 8),
             ] {
-                let encoded = encode(DotEncoder::whole(), message.as_bytes(), step);
-                assert_eq!(encoded, (sent.to_owned(), octets), "{message:?} by {step}");
+                let encoded = encode(DotEncoder::whole(), message.as_bytes(), chunk_size);
+                assert_eq!(encoded, (sent.to_owned(), octets), "{message:?} by {chunk_size}");
             }
         }
     }
@@ -142,7 +142,7 @@ mod tests {
     #[test]
     fn top_ends_after_the_lines_asked_for() {
         let message = b"A: b\r\nC: d\r\n\r\n.one\r\n\r\nthree";
-        for step in 1..9 {
+        for chunk_size in 1..9 {
             for (lines, sent) in [
                 (0, "A: b\r\nC: d\r\n\r\n.\r\n"),
                 (1, "A: b\r\nC: d\r\n\r\n..one\r\n.\r\n"),
@@ -151,9 +151,9 @@ mod tests {
                 (u64::MAX, "A: b\r\nC: d\r\n\r\n..one\r\n\r\nthree\r\n.\r\n"),
             ] {
                 assert_eq!(
-                    encode(DotEncoder::top(lines), message, step).0,
+                    encode(DotEncoder::top(lines), message, chunk_size).0,
                     sent,
-                    "{lines} by {step}"
+                    "{lines} by {chunk_size}"
                 );
             }
         }

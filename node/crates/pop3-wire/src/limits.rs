@@ -17,7 +17,7 @@ pub const STATUS_BYTES_MAX: usize = 512;
 
 /// Bytes of unsent replies at which command processing pauses. Long listings are generated incrementally within this limit. A
 /// message chunk from the session is always appended whole.
-pub const OUTPUT_BYTES_PAUSE: usize = 64 << 10;
+pub const OUTPUT_PAUSE_BYTES: usize = 64 << 10;
 
 /// Malformed or out-of-sequence commands allowed before the connection is closed.
 pub const ERRORS_MAX: u32 = 20;
@@ -45,6 +45,7 @@ const _: () = assert!(IDLE_TIMEOUT.as_secs() >= 600 && LOGIN_TIMEOUT.as_secs() <
 const _: () = assert!("+OK 4294967295 \r\n".len() + UIDL_BYTES_MAX < STATUS_BYTES_MAX);
 
 mail_model::limits_table!("pop3-wire":
-    COMMAND_BYTES_MAX, AUTH_LINE_BYTES_MAX, INPUT_BYTES_MAX, STATUS_BYTES_MAX, OUTPUT_BYTES_PAUSE, ERRORS_MAX,
-    UNKNOWN_COMMANDS_MAX, AUTH_FAILURES_MAX, UIDL_BYTES_MAX, IDLE_TIMEOUT, LOGIN_TIMEOUT,
+    COMMAND_BYTES_MAX, AUTH_LINE_BYTES_MAX, INPUT_BYTES_MAX, STATUS_BYTES_MAX,
+    OUTPUT_PAUSE_BYTES as "OUTPUT_BYTES_PAUSE", ERRORS_MAX, UNKNOWN_COMMANDS_MAX, AUTH_FAILURES_MAX, UIDL_BYTES_MAX,
+    IDLE_TIMEOUT, LOGIN_TIMEOUT,
 );

@@ -15,8 +15,8 @@ pub struct InvalidUidl;
 /// # Errors
 /// Fails if the id is empty, too long, or has octets outside 0x21 to 0x7e.
 pub fn check_uidl(uidl: &str) -> Result<(), InvalidUidl> {
-    let is_legal = (1..=UIDL_BYTES_MAX).contains(&uidl.len()) && uidl.bytes().all(|byte| byte.is_ascii_graphic());
-    is_legal.then_some(()).ok_or(InvalidUidl)
+    let is_valid = (1..=UIDL_BYTES_MAX).contains(&uidl.len()) && uidl.bytes().all(|byte| byte.is_ascii_graphic());
+    is_valid.then_some(()).ok_or(InvalidUidl)
 }
 
 /// What a client sees of a mailbox. Filled by the session, in the order of the message numbers.
@@ -94,17 +94,17 @@ impl Maildrop {
 
     /// Size of the message at `index`; `None` if it is marked as deleted or does not exist.
     pub(crate) fn octets_of(&self, index: usize) -> Option<u64> {
-        self.present(index).map(|message| message.octets)
+        self.undeleted_message(index).map(|message| message.octets)
     }
 
     /// Unique id of the message at `index`; `None` if it is marked as deleted or does not exist.
     pub(crate) fn uidl_of(&self, index: usize) -> Option<&str> {
-        let end = self.present(index)?.uidl_end;
-        let before = index.checked_sub(1).map_or(0, |before| self.messages[before].uidl_end);
-        self.uidls.get(before..end)
+        let end = self.undeleted_message(index)?.uidl_end;
+        let start = index.checked_sub(1).map_or(0, |start| self.messages[start].uidl_end);
+        self.uidls.get(start..end)
     }
 
-    fn present(&self, index: usize) -> Option<&Message> {
+    fn undeleted_message(&self, index: usize) -> Option<&Message> {
         self.messages.get(index).filter(|message| !message.is_deleted)
     }
 
@@ -130,7 +130,7 @@ impl Maildrop {
     }
 
     /// The indexes of the marked messages, ascending.
-    pub(crate) fn deleted(&self) -> Vec<usize> {
+    pub(crate) fn deleted_indexes(&self) -> Vec<usize> {
         let is_deleted = |index: &usize| self.messages[*index].is_deleted;
         (0..self.messages.len()).filter(is_deleted).collect()
     }
@@ -141,7 +141,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn marks_change_what_counts_and_not_the_numbers() {
+    fn deletion_marks_change_totals_but_not_message_numbers() {
         let mut maildrop = Maildrop::new();
         for (octets, uidl) in [(10, "a"), (20, "bb"), (30, "c")] {
             maildrop.push(octets, uidl).unwrap();
@@ -153,7 +153,7 @@ mod tests {
         assert_eq!(maildrop.find(3), Ok(2));
         assert_eq!(maildrop.uidl_of(2), Some("c"));
         assert_eq!((maildrop.uidl_of(1), maildrop.octets_of(1)), (None, None));
-        assert_eq!(maildrop.deleted(), [1]);
+        assert_eq!(maildrop.deleted_indexes(), [1]);
         maildrop.reset();
         assert_eq!((maildrop.count(), maildrop.octets()), (3, 60));
         assert_eq!(maildrop.uidl_of(1), Some("bb"));
@@ -166,9 +166,9 @@ mod tests {
     fn only_printable_ids_of_seventy_octets_are_legal() {
         assert_eq!(check_uidl("!~"), Ok(()));
         assert_eq!(check_uidl(&"x".repeat(70)), Ok(()));
-        for bad in ["", "a b", "a\u{7f}", "\u{e4}", &"x".repeat(71)] {
-            assert_eq!(check_uidl(bad), Err(InvalidUidl), "{bad:?}");
-            assert_eq!(Maildrop::new().push(1, bad), Err(InvalidUidl));
+        for invalid_uidl in ["", "a b", "a\u{7f}", "\u{e4}", &"x".repeat(71)] {
+            assert_eq!(check_uidl(invalid_uidl), Err(InvalidUidl), "{invalid_uidl:?}");
+            assert_eq!(Maildrop::new().push(1, invalid_uidl), Err(InvalidUidl));
         }
     }
 }

@@ -24,7 +24,7 @@ use crate::dots::DotEncoder;
 use crate::event::{CloseReason, Event};
 use crate::limits::{
     AUTH_FAILURES_MAX, AUTH_LINE_BYTES_MAX, COMMAND_BYTES_MAX, ERRORS_MAX, IDLE_TIMEOUT, INPUT_BYTES_MAX,
-    LOGIN_TIMEOUT, OUTPUT_BYTES_PAUSE, UNKNOWN_COMMANDS_MAX,
+    LOGIN_TIMEOUT, OUTPUT_PAUSE_BYTES, UNKNOWN_COMMANDS_MAX,
 };
 use crate::maildrop::Maildrop;
 use crate::status::{self, Refusal};
@@ -35,7 +35,7 @@ static RULES: Rules = Rules {
     auth_line_bytes_max: AUTH_LINE_BYTES_MAX,
     auth_verb: "AUTH ",
     input_bytes_max: INPUT_BYTES_MAX,
-    output_bytes_pause: OUTPUT_BYTES_PAUSE,
+    output_bytes_pause: OUTPUT_PAUSE_BYTES,
     errors_max: ERRORS_MAX,
     unknown_commands_max: UNKNOWN_COMMANDS_MAX,
     auth_failures_max: AUTH_FAILURES_MAX,
@@ -88,8 +88,8 @@ enum Question {
 impl Machine for Server {
     type Event = Event;
 
-    fn room(&self) -> usize {
-        self.lines.room()
+    fn input_capacity(&self) -> usize {
+        self.lines.input_capacity()
     }
 
     fn receive(&mut self, bytes: &[u8], now: Instant) -> usize {
@@ -99,14 +99,14 @@ impl Machine for Server {
     fn next_event(&mut self) -> Option<Event> {
         while self.lines.events.is_empty() {
             match self.lines.read()? {
-                Read::Command(line) => self.take_command(&line),
+                Read::Command(line) => self.handle_command(&line),
                 Read::Response(response) => self
                     .lines
                     .ask(Question::Auth, Event::Sasl(SaslStep::Response(response))),
-                Read::Fault(fault) => self.fail(status::bad_line(fault)),
+                Read::Fault(fault) => self.reply_error(status::bad_line(fault)),
                 Read::Skipped(_) => {}
                 Read::Body => {
-                    if !self.step_list() {
+                    if !self.continue_listing() {
                         return None;
                     }
                 }
@@ -139,16 +139,16 @@ impl Machine for Server {
 
     fn reject_response(&mut self) -> Result<(), WrongAnswer> {
         self.take_auth_question()?;
-        self.fail(status::BAD_RESPONSE);
+        self.reply_error(status::BAD_RESPONSE);
         Ok(())
     }
 
     fn deadline(&self, waiting_since: Instant) -> Instant {
-        let patience = match self.state {
+        let timeout = match self.state {
             State::Authorization(_) => LOGIN_TIMEOUT,
             State::Transaction(_) => IDLE_TIMEOUT,
         };
-        self.lines.deadline(waiting_since, patience)
+        self.lines.deadline(waiting_since, timeout)
     }
 
     fn time_out(&mut self) {
@@ -173,7 +173,7 @@ impl Server {
             lines: Lines::new(&RULES, now),
             config,
         };
-        server.say(&status::greeting(&server.config.host));
+        server.write_line(&status::greeting(&server.config.host));
         server
     }
 
@@ -183,7 +183,7 @@ impl Server {
     /// Fails if that question is not pending.
     pub fn log_in(&mut self, maildrop: Maildrop) -> Result<(), WrongAnswer> {
         self.take_auth_question()?;
-        self.say(&status::maildrop(&maildrop));
+        self.write_line(&status::maildrop(&maildrop));
         self.state = State::Transaction(maildrop);
         Ok(())
     }
@@ -200,11 +200,11 @@ impl Server {
         self.lines.question = None;
         let encoder = match lines {
             None => {
-                self.say(&status::octets(octets));
+                self.write_line(&status::octets(octets));
                 DotEncoder::whole()
             }
             Some(lines) => {
-                self.say(status::TOP_FOLLOWS);
+                self.write_line(status::TOP_FOLLOWS);
                 DotEncoder::top(lines)
             }
         };
@@ -272,7 +272,7 @@ impl Server {
         match self.lines.question.take().ok_or(WrongAnswer)? {
             Question::Commit(_) => self.quit(status::NOT_COMMITTED),
             Question::Auth if refusal.is_failed_log_in() => self.refuse_log_in(refusal),
-            Question::Auth | Question::Retrieve { .. } | Question::StartTls => self.say(refusal.status()),
+            Question::Auth | Question::Retrieve { .. } | Question::StartTls => self.write_line(refusal.status()),
         }
         Ok(())
     }
@@ -283,18 +283,18 @@ impl Server {
         self.lines.close(Event::Closed(CloseReason::BySession));
     }
 
-    fn take_command(&mut self, line: &[u8]) {
+    fn handle_command(&mut self, line: &[u8]) {
         let command = match Command::read(line) {
             Ok(command) => command,
-            Err(fault) => return self.take_bad_command(fault),
+            Err(error) => return self.handle_bad_command(error),
         };
         match command {
-            Command::Capabilities => self.take_capa(),
-            Command::User(name) => self.take_user(name),
-            Command::Pass(password) => self.take_pass(password),
-            Command::Auth(mechanism, initial) => self.take_auth(&mechanism, initial),
-            Command::StartTls => self.take_stls(),
-            Command::Quit => self.take_quit(),
+            Command::Capabilities => self.handle_capa(),
+            Command::User(name) => self.handle_user(name),
+            Command::Pass(password) => self.handle_pass(password),
+            Command::Auth(mechanism, initial) => self.handle_auth(&mechanism, initial),
+            Command::StartTls => self.handle_stls(),
+            Command::Quit => self.handle_quit(),
             Command::Stat
             | Command::List(_)
             | Command::UniqueIds(_)
@@ -302,35 +302,35 @@ impl Server {
             | Command::Top { .. }
             | Command::Delete(_)
             | Command::Reset
-            | Command::Noop => self.take_transaction_command(&command),
+            | Command::Noop => self.handle_transaction_command(&command),
         }
     }
 
-    fn take_bad_command(&mut self, fault: BadCommand) {
-        self.fail(&status::bad_command(fault));
-        if fault == BadCommand::Unknown {
+    fn handle_bad_command(&mut self, error: BadCommand) {
+        self.reply_error(&status::bad_command(error));
+        if error == BadCommand::Unknown {
             self.lines.count_unknown_command();
         }
     }
 
-    fn say(&mut self, status: &str) {
+    fn write_line(&mut self, status: &str) {
         self.lines.output.put_slice(status.as_bytes());
         self.lines.output.put_slice(b"\r\n");
     }
 
     /// Replies to a command that the client should not have sent, and counts the error.
-    fn fail(&mut self, status: &str) {
-        self.say(status);
+    fn reply_error(&mut self, status: &str) {
+        self.write_line(status);
         self.lines.count_error();
     }
 
     fn refuse_log_in(&mut self, refusal: Refusal) {
-        self.say(refusal.status());
+        self.write_line(refusal.status());
         self.lines.count_auth_failure();
     }
 
     fn quit(&mut self, status: &str) {
-        self.say(status);
+        self.write_line(status);
         self.lines.close(Event::Quit);
     }
 
@@ -344,7 +344,7 @@ impl Server {
             Cause::ShuttingDown => (None, CloseReason::ShuttingDown),
             Cause::LockedOut => (Some(status::LOCKED_OUT), CloseReason::LockedOut),
         };
-        status.into_iter().for_each(|status| self.say(status));
+        status.into_iter().for_each(|status| self.write_line(status));
         self.lines.close(Event::Closed(reason));
     }
 }

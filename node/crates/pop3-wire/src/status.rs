@@ -90,7 +90,7 @@ pub(crate) fn stat(maildrop: &Maildrop) -> String {
     format!("+OK {} {}", maildrop.count(), maildrop.octets())
 }
 
-pub(crate) fn one(number: u64, value: impl std::fmt::Display) -> String {
+pub(crate) fn single_entry(number: u64, value: impl std::fmt::Display) -> String {
     format!("+OK {number} {value}")
 }
 
@@ -106,8 +106,8 @@ pub(crate) fn committed(count: usize) -> String {
     format!("+OK {count} messages deleted, goodbye")
 }
 
-pub(crate) fn bad_number(fault: BadNumber) -> &'static str {
-    match fault {
+pub(crate) fn bad_number(error: BadNumber) -> &'static str {
+    match error {
         BadNumber::Absent => "-ERR no such message",
         BadNumber::Deleted => "-ERR the message is marked as deleted",
     }
@@ -122,8 +122,8 @@ pub(crate) fn bad_line(fault: Fault) -> &'static str {
     }
 }
 
-pub(crate) fn bad_command(fault: BadCommand) -> String {
-    let text = match fault {
+pub(crate) fn bad_command(error: BadCommand) -> String {
+    let text = match error {
         BadCommand::Unknown => "unknown command",
         BadCommand::ControlCharacter => "a command holds no control characters",
         BadCommand::Usage(usage) => return format!("-ERR expected {usage}"),

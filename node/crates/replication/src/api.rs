@@ -39,7 +39,7 @@ pub trait StateMachine: Send + Sync + 'static {
 
     /// Whether a command increases net disk usage. Such commands need free space (DESIGN D12). Only a leader whose group is low
     /// on space calls this method; `apply` never does.
-    fn grows(&self, payload: &[u8]) -> bool;
+    fn increases_disk_usage(&self, payload: &[u8]) -> bool;
 
     /// Answers one read from a consistent view. Every version that supports the group's `level` must be able to decode the reply.
     /// Runs on an I/O thread of the shelf.
@@ -56,7 +56,7 @@ pub trait StateMachine: Send + Sync + 'static {
 
     /// The payload that a group applies first after it is recovered from `replica` alone. The group may have lost its last
     /// acknowledged entries, and numbers issued in those entries must not be reused.
-    fn first_after_recovery(&self, _replica: ReplicaId) -> Option<Bytes> {
+    fn first_command_after_recovery(&self, _replica: ReplicaId) -> Option<Bytes> {
         None
     }
 
@@ -64,14 +64,14 @@ pub trait StateMachine: Send + Sync + 'static {
     ///
     /// # Errors
     /// Only shelf errors.
-    fn given_up(&self, _view: &StateView) -> Result<GivenUpReplicas, ShelfError> {
-        Ok(GivenUpReplicas::default())
+    fn retired_replicas(&self, _view: &StateView) -> Result<DirectoryRetiredReplicas, ShelfError> {
+        Ok(DirectoryRetiredReplicas::default())
     }
 }
 
 /// The retired replicas according to one copy of the cluster directory.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct GivenUpReplicas {
+pub struct DirectoryRetiredReplicas {
     /// When that directory was last recovered from a single replica, in milliseconds since 1970. 0 if never.
     pub recovered_ms: u64,
     /// The retired replicas of all groups.
@@ -80,7 +80,7 @@ pub struct GivenUpReplicas {
     pub deleted: placement::RetiredReplicaIds,
 }
 
-impl GivenUpReplicas {
+impl DirectoryRetiredReplicas {
     /// Whether a replica is retired.
     #[must_use]
     pub fn contains(&self, replica: ReplicaId) -> bool {

@@ -7,7 +7,7 @@ use mail_model::NodeId;
 use openraft::raft::VoteRequest;
 
 use crate::api::Token;
-use crate::limits::ATTEMPT_MS;
+use crate::limits::ATTEMPT_TIMEOUT_MS;
 use crate::node::Node;
 use crate::record::RecordError;
 use crate::rpc::{self, RequestRow, refused};
@@ -17,14 +17,14 @@ impl<C: GroupTypes> Node<C> {
     /// Answers one frame from `from`. An invalid request gets a refusal as its reply.
     pub(crate) async fn handle_frame(&self, from: NodeId, frame: Bytes) -> Bytes {
         match rpc::read_request(&frame) {
-            Ok((row, rest)) => self.dispatch(from, row, rest).await,
+            Ok((row, body)) => self.dispatch(from, row, body).await,
             Err(RecordError::Newer { .. }) => self.replicas.levels.too_new_reply(),
             Err(error) => refused(error),
         }
     }
 
     /// Rare requests with large futures are boxed, because the largest future sets the size for every frame.
-    async fn dispatch(&self, from: NodeId, row: RequestRow, rest: Bytes) -> Bytes {
+    async fn dispatch(&self, from: NodeId, row: RequestRow, body: Bytes) -> Bytes {
         let Self {
             peers,
             replicas,
@@ -34,9 +34,9 @@ impl<C: GroupTypes> Node<C> {
         match row {
             RequestRow::Liveness {
                 bad_shelves,
-                low_space_shelves: short_of_room,
+                low_space_shelves: low_space,
                 unfit_shelves,
-            } => peers.handle_liveness(from, bad_shelves, short_of_room, unfit_shelves),
+            } => peers.handle_liveness(from, bad_shelves, low_space, unfit_shelves),
 
             RequestRow::Vote {
                 to,
@@ -49,20 +49,23 @@ impl<C: GroupTypes> Node<C> {
                 request.leadership_transfer = transfer;
                 Box::pin(replicas.vote(to, request, pre_vote)).await
             }
-            RequestRow::Append { .. } => replicas.append(row, rest).await,
-            RequestRow::Shared { lengths } => replicas.append_shared(&lengths, rest).await,
-            RequestRow::RollCall { of } => replicas.answer_roll_call(of),
+            RequestRow::Append { .. } => replicas.append(row, body).await,
+            RequestRow::Shared { lengths } => replicas.append_shared(&lengths, body).await,
+            RequestRow::RollCall { followers: of } => replicas.answer_roll_call(of),
             RequestRow::Transfer { to, from, leader } => Box::pin(replicas.transfer(to, from, leader)).await,
-            RequestRow::LogEnd { of } => replicas.log_end(of).await,
-            RequestRow::Seen { of, are_running } => replicas.answer_seen(&of, are_running).await,
-            RequestRow::Digest { of, index } => replicas.digest(of, index).await,
-            RequestRow::Admit { of, mark } => replicas.admit(of, &mark).await,
+            RequestRow::LogEnd { replica: of } => replicas.log_end(of).await,
+            RequestRow::Seen {
+                replicas: of,
+                are_running,
+            } => replicas.answer_seen(&of, are_running).await,
+            RequestRow::Digest { replica: of, index } => replicas.digest(of, index).await,
+            RequestRow::Admit { replica: of, mark } => replicas.admit(of, &mark).await,
             RequestRow::SnapshotRows { to, .. }
-            | RequestRow::SnapshotLacks { to, .. }
+            | RequestRow::SnapshotMissingBlobs { to, .. }
             | RequestRow::SnapshotReuse { to, .. }
             | RequestRow::SnapshotBlob { to, .. }
             | RequestRow::SnapshotBlobs { to, .. }
-            | RequestRow::SnapshotInstall { to, .. } => Box::pin(replicas.handle_snapshot_step(to, row, rest)).await,
+            | RequestRow::SnapshotInstall { to, .. } => Box::pin(replicas.handle_snapshot_step(to, row, body)).await,
 
             RequestRow::Propose {
                 group,
@@ -72,7 +75,7 @@ impl<C: GroupTypes> Node<C> {
                 blob_len,
                 level,
             } => {
-                let (payload, blob) = match rpc::proposed_parts(payload_len, blob_len, rest) {
+                let (payload, blob) = match rpc::proposed_parts(payload_len, blob_len, body) {
                     Ok(parts) => parts,
                     Err(error) => return refused(error),
                 };
@@ -93,17 +96,17 @@ impl<C: GroupTypes> Node<C> {
             RequestRow::Confirm { groups } => requests.answer_confirm(groups).await,
             RequestRow::Query {
                 group,
-                at_least,
-                within_ms,
+                min_index: at_least,
+                timeout_ms: within_ms,
             } => {
-                let within = Duration::from_millis(within_ms.min(ATTEMPT_MS));
-                requests.answer_query(group, Token(at_least), rest, within).await
+                let timeout = Duration::from_millis(within_ms.min(ATTEMPT_TIMEOUT_MS));
+                requests.answer_query(group, Token(at_least), body, timeout).await
             }
             RequestRow::Blob { blob } => Box::pin(requests.answer_blob(blob.group, blob.index)).await,
             RequestRow::Follow {
                 group,
                 topic,
-                within_ms,
+                timeout_ms: within_ms,
             } => requests.answer_follow(group, topic, within_ms).await,
         }
     }

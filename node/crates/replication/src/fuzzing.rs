@@ -29,10 +29,10 @@ pub fn record(kind: u8, bytes: &[u8]) {
 
 fn check_round_trip<R: Record>(bytes: &Bytes) {
     if let Ok(value) = R::from_record(bytes) {
-        let once = value.to_record();
-        let again =
-            R::from_record(&once).unwrap_or_else(|error| panic!("failed to decode a re-encoded record: {error}"));
-        assert_eq!(again.to_record(), once);
+        let encoded = value.to_record();
+        let decoded =
+            R::from_record(&encoded).unwrap_or_else(|error| panic!("failed to decode a re-encoded record: {error}"));
+        assert_eq!(decoded.to_record(), encoded);
     }
 }
 
@@ -41,15 +41,15 @@ fn check_round_trip<R: Record>(bytes: &Bytes) {
 /// # Panics
 /// When the invariant of this module does not hold.
 pub fn request(frame: &[u8]) {
-    let Ok((row, rest)) = rpc::read_request(&Bytes::copy_from_slice(frame)) else {
+    let Ok((row, body)) = rpc::read_request(&Bytes::copy_from_slice(frame)) else {
         return;
     };
-    let once = rpc::write_request(&row, &rest);
-    let (row, rest) = rpc::read_request(&once).expect("a re-encoded request decodes");
-    assert_eq!(rpc::write_request(&row, &rest), once);
+    let encoded = rpc::write_request(&row, &body);
+    let (row, body) = rpc::read_request(&encoded).expect("a re-encoded request decodes");
+    assert_eq!(rpc::write_request(&row, &body), encoded);
     match row {
         RequestRow::Append { lengths, .. } => {
-            let Ok(entries) = rpc::append_entries(&lengths, rest) else {
+            let Ok(entries) = rpc::append_entries(&lengths, body) else {
                 return;
             };
             assert_eq!(entries.len(), lengths.len());
@@ -65,7 +65,7 @@ pub fn request(frame: &[u8]) {
         RequestRow::Propose {
             payload_len, blob_len, ..
         } => {
-            if let Ok((payload, blob)) = rpc::proposed_parts(payload_len, blob_len, rest) {
+            if let Ok((payload, blob)) = rpc::proposed_parts(payload_len, blob_len, body) {
                 assert_eq!(rpc::len_u32(&payload), payload_len);
                 assert_eq!(blob.as_deref().map(rpc::len_u32), blob_len);
             }
@@ -79,13 +79,13 @@ pub fn request(frame: &[u8]) {
 /// # Panics
 /// When the invariant of this module does not hold.
 pub fn reply(frame: &[u8]) {
-    let Ok((row, rest)) = rpc::read_reply(&Bytes::copy_from_slice(frame)) else {
+    let Ok((row, body)) = rpc::read_reply(&Bytes::copy_from_slice(frame)) else {
         return;
     };
-    let once = rpc::write_reply(&row, &rest);
-    let (row, rest) = rpc::read_reply(&once).expect("a re-encoded reply decodes");
-    assert_eq!(rpc::write_reply(&row, &rest), once);
+    let encoded = rpc::write_reply(&row, &body);
+    let (row, body) = rpc::read_reply(&encoded).expect("a re-encoded reply decodes");
+    assert_eq!(rpc::write_reply(&row, &body), encoded);
     if let ReplyRow::Proposed { outcome, .. } = row {
-        drop(outcome.with_reply(rest));
+        drop(outcome.with_reply(body));
     }
 }

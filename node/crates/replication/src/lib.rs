@@ -53,11 +53,11 @@ mod types;
 mod watched;
 
 pub use api::{
-    Applied, AppliedAt, BoxFuture, CheckedPiece, Command, Feed, FeedEvent, GivenUpReplicas, GroupClient, ProposeError,
-    QueryReply, ReadError, StateMachine, Token,
+    Applied, AppliedAt, BoxFuture, CheckedPiece, Command, DirectoryRetiredReplicas, Feed, FeedEvent, GroupClient,
+    ProposeError, QueryReply, ReadError, StateMachine, Token,
 };
 pub use archiving::{
-    BackupReadError, BackupReader, BaseLoader, CommittedEntries, Rebootstrap, Replay, ReplayError, Seeder,
+    BackupReadError, BackupReader, BaseLoader, CommittedEntries, Rebootstrap, Replay, ReplayError, ReplicaSeeder,
     StateSnapshot, timeline_of,
 };
 pub use members::{Comparison, MemberChangeError, MemberProgress, RecoveryError, Survivor};

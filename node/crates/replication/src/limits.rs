@@ -30,7 +30,7 @@ pub const COPY_ROWS_MAX: usize = 1_024;
 pub const COPY_BLOBS_MAX: usize = 64;
 
 /// Bytes that transfers move to or from a shelf before they yield to user traffic.
-pub const PACED_BYTES: usize = 1 << 20;
+pub const TRANSFER_BYTES_PER_YIELD: usize = 1 << 20;
 /// On a shelf with user traffic, a transfer that yields pauses for this multiple of its working time.
 pub const PACE_PAUSE_FACTOR: u32 = 3;
 /// Minimum transfer pause, in milliseconds. The disk and the network do most of the work after a step returns.
@@ -38,11 +38,11 @@ pub const PACE_PAUSE_MS_MIN: u64 = 15;
 /// Maximum transfer pause, in milliseconds. It corresponds to 10 MB/s.
 pub const PACE_PAUSE_MS_MAX: u64 = 100;
 /// How long a shelf counts as having user traffic after the last user request, in milliseconds.
-pub const USERS_PRESENT_MS: u64 = 500;
+pub const USER_TRAFFIC_WINDOW_MS: u64 = 500;
 /// Blob steps in flight per transfer, so that reading overlaps with sending.
-pub const COPY_STEPS_AT_ONCE: usize = 3;
+pub const COPY_STEP_CONCURRENCY: usize = 3;
 
-const _: () = assert!(PACE_PAUSE_MS_MIN < PACE_PAUSE_MS_MAX && PACE_PAUSE_MS_MAX < USERS_PRESENT_MS);
+const _: () = assert!(PACE_PAUSE_MS_MIN < PACE_PAUSE_MS_MAX && PACE_PAUSE_MS_MAX < USER_TRAFFIC_WINDOW_MS);
 
 /// Queue length per feed subscriber, larger than a normal burst for one mailbox. On overflow the subscriber re-reads its state,
 /// which is cheaper than a long queue for each idle session.
@@ -50,19 +50,19 @@ pub const FEED_EVENTS_MAX: usize = 64;
 
 /// Timeout for one snapshot transfer step, in milliseconds. It allows for a page of rows or some blobs on a busy disk, and for
 /// queuing behind other groups that are being rebuilt.
-pub const SNAPSHOT_STEP_MS: u64 = 30_000;
+pub const SNAPSHOT_STEP_TIMEOUT_MS: u64 = 30_000;
 
 /// Group timers, in milliseconds (DESIGN D13): slow, so that many groups idle cheaply. Failover is driven by liveness.
 pub const HEARTBEAT_MS: u64 = 500;
 /// Leader silence after which a replica makes openraft check its timers, in milliseconds. It tolerates a slightly late heartbeat.
-pub const LEADER_MISSED_MS: u64 = 750;
+pub const LEADER_SILENCE_TIMEOUT_MS: u64 = 750;
 /// See [`HEARTBEAT_MS`].
 pub const ELECTION_TIMEOUT_MS_MIN: u64 = 1_500;
 /// See [`HEARTBEAT_MS`].
 pub const ELECTION_TIMEOUT_MS_MAX: u64 = 2_000;
 
 /// Heartbeat frames in flight to one node. Later heartbeats are batched into the next frame.
-pub const BEAT_FRAMES_MAX: usize = 4;
+pub const HEARTBEAT_FRAMES_MAX: usize = 4;
 /// Entry frames in flight to one shelf. A second frame would mostly wait at that shelf for the first frame's sync.
 pub const ENTRY_FRAMES_MAX: usize = 1;
 /// Largest AppendEntries request that shares a frame, in bytes. Sharing would only cost larger requests an extra copy.
@@ -70,47 +70,53 @@ pub const SHARED_REQUEST_BYTES_MAX: usize = 16 << 10;
 /// Largest shared frame, in bytes: a tenth of a second at 10 Mbit/s.
 pub const SHARED_FRAME_BYTES_MAX: usize = 128 << 10;
 /// The longest round trip to a node, in milliseconds, at which entries and reads wait for a shared frame.
-pub const NEAR_MS: u64 = 30;
+pub const SHARED_FRAME_RTT_MS_MAX: u64 = 30;
 /// Heartbeats or other AppendEntries that share one frame.
-pub const BEATS_PER_FRAME_MAX: usize = 128;
+pub const HEARTBEATS_PER_FRAME_MAX: usize = 128;
 /// How long batched requests wait for a stuck replica in the same frame, in milliseconds.
-pub const BEAT_WITHIN_MS: u64 = 100;
+pub const HEARTBEAT_BATCH_TIMEOUT_MS: u64 = 100;
 
 const _: () = assert!(HEARTBEAT_MS * 3 <= ELECTION_TIMEOUT_MS_MIN && ELECTION_TIMEOUT_MS_MIN < ELECTION_TIMEOUT_MS_MAX);
 const _: () = assert!(SHARED_REQUEST_BYTES_MAX <= SHARED_FRAME_BYTES_MAX);
 // A heartbeat may wait for a frame, then for the rest of its batch, then for a retry on its own.
-const _: () = assert!(4 * BEAT_WITHIN_MS < HEARTBEAT_MS && HEARTBEAT_MS + 2 * BEAT_WITHIN_MS < LEADER_MISSED_MS);
+const _: () = assert!(
+    4 * HEARTBEAT_BATCH_TIMEOUT_MS < HEARTBEAT_MS
+        && HEARTBEAT_MS + 2 * HEARTBEAT_BATCH_TIMEOUT_MS < LEADER_SILENCE_TIMEOUT_MS
+);
 // A missing leader is noticed at the node's next heartbeat tick. openraft checks its timers within a quarter of that interval.
-const _: () = assert!(LEADER_MISSED_MS + HEARTBEAT_MS + HEARTBEAT_MS / 4 < ELECTION_TIMEOUT_MS_MIN);
+const _: () = assert!(LEADER_SILENCE_TIMEOUT_MS + HEARTBEAT_MS + HEARTBEAT_MS / 4 < ELECTION_TIMEOUT_MS_MIN);
 
 /// Heartbeats without a change after which a group becomes quiescent.
-pub const REST_AFTER_BEATS: u32 = 4;
+pub const QUIESCE_DELAY_HEARTBEATS: u32 = 4;
 /// Heartbeat intervals after which a quiescent group briefly sends heartbeats again. Only heartbeats prove that openraft still
 /// runs.
-pub const REST_BEATS_MAX: u32 = 600;
+pub const QUIESCENT_HEARTBEATS_MAX: u32 = 600;
 /// Timeout for a roll call, and for the heartbeats that end quiescence, in milliseconds.
-pub const ROLL_CALL_MS: u64 = 400;
+pub const ROLL_CALL_TIMEOUT_MS: u64 = 400;
 
 // A leader that is transferring leadership sends no heartbeats, so its last reply is too old by the time it could become
 // quiescent.
-const _: () = assert!(LEADER_MISSED_MS < (REST_AFTER_BEATS as u64 - 1) * HEARTBEAT_MS && ROLL_CALL_MS < HEARTBEAT_MS);
+const _: () = assert!(
+    LEADER_SILENCE_TIMEOUT_MS < (QUIESCE_DELAY_HEARTBEATS as u64 - 1) * HEARTBEAT_MS
+        && ROLL_CALL_TIMEOUT_MS < HEARTBEAT_MS
+);
 
 /// Maximum groups per request frame.
 pub const GROUPS_PER_FRAME_MAX: usize = 256;
 /// How long a read waits for an exchange shared with other groups before it sends its own request, in milliseconds.
-pub const SHARED_READ_MS: u64 = 200;
+pub const SHARED_READ_TIMEOUT_MS: u64 = 200;
 /// How long a shared exchange waits for a stuck leader, in milliseconds.
-pub const CONFIRM_WITHIN_MS: u64 = 50;
+pub const CONFIRM_TIMEOUT_MS: u64 = 50;
 
 // A read waits for the exchange in flight and then for its own exchange. Five votes of one group take less than 200 bytes.
-const _: () = assert!(2 * (CONFIRM_WITHIN_MS + NEAR_MS) < SHARED_READ_MS);
+const _: () = assert!(2 * (CONFIRM_TIMEOUT_MS + SHARED_FRAME_RTT_MS_MAX) < SHARED_READ_TIMEOUT_MS);
 const _: () = assert!(GROUPS_PER_FRAME_MAX * 200 < crate::quic::limits::VOTE.reply_bytes_max);
 
 /// Outcomes stored in a client session's row before they overflow into separate rows. More than a sender has in flight in one
 /// group.
-pub const LANE_OUTCOMES_MAX: usize = 32;
+pub const SESSION_OUTCOMES_MAX: usize = 32;
 /// Largest outcome stored in a client session's row, in bytes. That row is rewritten with every batch.
-pub const LANE_REPLY_BYTES_MAX: usize = 256;
+pub const SESSION_REPLY_BYTES_MAX: usize = 256;
 
 /// Maximum entries per AppendEntries request. Its size is bounded by [`REPLICATE_BYTES_MAX`].
 pub const REPLICATE_ENTRIES_MAX: u64 = 1_024;
@@ -121,34 +127,34 @@ pub const ADMIT_QUEUED_BYTES_MAX: usize = 64 << 20;
 const _: () = assert!(ADMIT_QUEUED_BYTES_MAX < shelf::limits::QUEUE_BYTES_MAX);
 
 /// Interval between liveness frames to one node, in milliseconds.
-pub const LIVENESS_MS: u64 = 100;
+pub const LIVENESS_INTERVAL_MS: u64 = 100;
 /// Silence after which a node counts as dead, in milliseconds. It tolerates a busy machine, because a false positive costs an
 /// election.
-pub const DEAD_AFTER_MS: u64 = 800;
+pub const LIVENESS_TIMEOUT_MS: u64 = 800;
 /// Interval between failover attempts for the groups of a dead leader, in milliseconds. An election takes less.
-pub const HAND_OVER_RETRY_MS: u64 = 400;
+pub const FAILOVER_RETRY_INTERVAL_MS: u64 = 400;
 
-const _: () = assert!(LIVENESS_MS * 4 <= DEAD_AFTER_MS && DEAD_AFTER_MS < ELECTION_TIMEOUT_MS_MIN);
+const _: () = assert!(LIVENESS_INTERVAL_MS * 4 <= LIVENESS_TIMEOUT_MS && LIVENESS_TIMEOUT_MS < ELECTION_TIMEOUT_MS_MIN);
 
 /// Maximum clock offset from the median, in milliseconds. Beyond it, the node does not lead (DESIGN D5).
-pub const CLOCK_OFF_MS: u64 = 5_000;
+pub const CLOCK_OFFSET_MS_MAX: u64 = 5_000;
 /// A clock jump larger than this does not affect log time, in milliseconds.
 pub const CLOCK_JUMP_MS: u64 = 3_600_000;
 /// How long a clock must be steady after such a jump to be trusted, in milliseconds. It leaves time to correct the clock.
-pub const CLOCK_ACCEPT_MS: u64 = 3_600_000;
+pub const CLOCK_TRUST_DELAY_MS: u64 = 3_600_000;
 /// How long a sample of another node's clock stays valid, in milliseconds. The monotonic clock extrapolates it.
-pub const CLOCK_SAMPLE_MS: u64 = 60_000;
+pub const CLOCK_SAMPLE_TTL_MS: u64 = 60_000;
 /// Maximum round trip for a usable clock sample, in milliseconds. The sample's error is half the round trip.
 pub const CLOCK_ROUND_TRIP_MS: u64 = 1_000;
 /// How long a group may be leaderless before a node with a wrong clock campaigns anyway, in milliseconds. That node stamps
 /// entries with the median time, so its groups are unaffected.
-pub const LEADERLESS_MS: u64 = 10_000;
+pub const LEADERLESS_TIMEOUT_MS: u64 = 10_000;
 
-const _: () = assert!(CLOCK_ROUND_TRIP_MS < CLOCK_OFF_MS && CLOCK_OFF_MS < CLOCK_JUMP_MS);
-const _: () = assert!(DEAD_AFTER_MS < CLOCK_SAMPLE_MS && 3 * ELECTION_TIMEOUT_MS_MAX < LEADERLESS_MS);
+const _: () = assert!(CLOCK_ROUND_TRIP_MS < CLOCK_OFFSET_MS_MAX && CLOCK_OFFSET_MS_MAX < CLOCK_JUMP_MS);
+const _: () = assert!(LIVENESS_TIMEOUT_MS < CLOCK_SAMPLE_TTL_MS && 3 * ELECTION_TIMEOUT_MS_MAX < LEADERLESS_TIMEOUT_MS);
 
 /// Timeout for one attempt at one node, in milliseconds. Another node may be tried afterwards.
-pub const ATTEMPT_MS: u64 = 5_000;
+pub const ATTEMPT_TIMEOUT_MS: u64 = 5_000;
 /// Initial retry backoff, in milliseconds. It grows up to [`RETRY_MS_MAX`].
 pub const RETRY_MS_MIN: u64 = 10;
 /// Maximum retry backoff, in milliseconds.
@@ -161,90 +167,114 @@ pub const SETTLE_MS_MAX: u64 = 3_000;
 pub const LOCAL_WAIT_MS: u64 = 250;
 /// Delay before a leader checks whether followers need a separate commit notification, in milliseconds. Usually the next entry
 /// has already carried the commit index.
-pub const COMMIT_NEWS_LOOK_MS: u64 = 20;
+pub const COMMIT_NOTIFY_CHECK_INTERVAL_MS: u64 = 20;
 /// Number of such checks before the notification is sent, if all followers have the entry.
-pub const COMMIT_NEWS_LOOKS: u32 = 5;
+pub const COMMIT_NOTIFY_CHECKS: u32 = 5;
 
 /// How long a follower delays entries that no local reader waits for, to apply them in one batch, in milliseconds.
-pub const APPLY_TOGETHER_MS: u64 = 100;
+pub const APPLY_BATCH_DELAY_MS: u64 = 100;
 
-const _: () = assert!(COMMIT_NEWS_LOOK_MS * COMMIT_NEWS_LOOKS as u64 + APPLY_TOGETHER_MS <= LOCAL_WAIT_MS);
+const _: () =
+    assert!(COMMIT_NOTIFY_CHECK_INTERVAL_MS * COMMIT_NOTIFY_CHECKS as u64 + APPLY_BATCH_DELAY_MS <= LOCAL_WAIT_MS);
 
 /// How long a local disk read may take before other replicas are tried, in milliseconds.
-pub const LOCAL_READ_MS: u64 = 1_000;
+pub const LOCAL_READ_TIMEOUT_MS: u64 = 1_000;
 
 /// How long a long poll for events waits at another node, in milliseconds.
-pub const FOLLOW_MS: u64 = 20_000;
+pub const LONG_POLL_TIMEOUT_MS: u64 = 20_000;
 /// The long-poll timeout while other polls are queued, in milliseconds.
-pub const FOLLOW_CROWDED_MS: u64 = 2_000;
+pub const LONG_POLL_BUSY_TIMEOUT_MS: u64 = 2_000;
 /// Maximum concurrent long polls per node.
-pub const FOLLOWS_MAX: usize = 512;
-const _: () = assert!(2 * FOLLOWS_MAX <= crate::quic::limits::LOG.calls_max);
+pub const LONG_POLLS_MAX: usize = 512;
+const _: () = assert!(2 * LONG_POLLS_MAX <= crate::quic::limits::LOG.calls_max);
 
 /// Bytes of log that a replica retains for unavailable followers, so that a short outage needs no snapshot. A leader retains
 /// twice as much while a follower needs it.
-pub const LOG_KEEP_BYTES: u64 = 512 << 20;
+pub const LOG_RETENTION_BYTES: u64 = 512 << 20;
 /// Factor by which log retention grows for a lagging backup. Beyond that, the backup gets a gap.
-pub const LOG_HELD_FACTOR: u64 = 8;
+pub const LOG_BACKUP_RETENTION_FACTOR: u64 = 8;
 /// Interval between checks of the log size, in milliseconds.
-pub const LOG_CHECK_MS: u64 = 10_000;
+pub const LOG_CHECK_INTERVAL_MS: u64 = 10_000;
 /// Interval between checks for deleted bodies that a small log still retains, in milliseconds. On a shelf that is filling up,
 /// this runs with every log check, unless a member is unavailable and the shelf still accepts mail.
-pub const FREE_BODIES_MS: u64 = 6 * 3_600_000;
+pub const FREE_BODIES_INTERVAL_MS: u64 = 6 * 3_600_000;
 
 /// How long a starting node waits for the other nodes to report what they saw from its replicas, in milliseconds (DESIGN D10).
-pub const ASK_SEEN_MS: u64 = 2_000;
+pub const STARTUP_QUERY_TIMEOUT_MS: u64 = 2_000;
 
 /// The part of [`STARTUP_QUERY_TIMEOUT_MS`] that a peer which has itself just started may spend reading the list of retired
 /// replicas from its shelves, in milliseconds.
-pub const READ_GIVEN_UP_MS: u64 = 1_500;
+pub const READ_RETIRED_TIMEOUT_MS: u64 = 1_500;
 /// Time after its start by which a node must have read the retired replicas from its shelves, in milliseconds. After this time,
 /// nothing waits for that read.
-pub const READ_SHELVES_MS: u64 = 10_000;
+pub const READ_SHELVES_TIMEOUT_MS: u64 = 10_000;
 
-const _: () = assert!(READ_GIVEN_UP_MS < ASK_SEEN_MS && ASK_SEEN_MS < ATTEMPT_MS && ATTEMPT_MS < READ_SHELVES_MS);
+const _: () = assert!(
+    READ_RETIRED_TIMEOUT_MS < STARTUP_QUERY_TIMEOUT_MS
+        && STARTUP_QUERY_TIMEOUT_MS < ATTEMPT_TIMEOUT_MS
+        && ATTEMPT_TIMEOUT_MS < READ_SHELVES_TIMEOUT_MS
+);
 
 /// Maximum lag in entries at which a learner's state is compared with the state of the other replicas.
-pub const BEHIND_MAX: u64 = 1_000;
+pub const LEARNER_LAG_MAX: u64 = 1_000;
 /// How long a digest request waits for committed entries to be applied and the state to be read, in milliseconds. A replica that
 /// is still reading reports that and is polled again.
-pub const DIGEST_MS: u64 = 10_000;
+pub const DIGEST_TIMEOUT_MS: u64 = 10_000;
 /// Bytes of state that a digest reads before it yields to user traffic.
 pub const DIGEST_PAGE_BYTES: usize = 4 << 20;
 /// The number of digests that a replica caches. Requests for older digests have been abandoned.
-pub const DIGESTS_KEPT: usize = 4;
+pub const CACHED_DIGESTS_MAX: usize = 4;
 /// Timeout for committing a membership change, in milliseconds. The change is then re-evaluated.
-pub const MEMBERS_MS: u64 = 10_000;
+pub const MEMBER_CHANGE_TIMEOUT_MS: u64 = 10_000;
 
 /// Number of quorum checks before an administrator may recover a group from a minority.
-pub const MAJORITY_LOOKS: u32 = 5;
+pub const MAJORITY_CHECKS: u32 = 5;
 /// Interval between the quorum checks before a recovery, in milliseconds.
-pub const MAJORITY_LOOK_MS: u64 = 1_000;
+pub const MAJORITY_CHECK_INTERVAL_MS: u64 = 1_000;
 /// Terms that a replica skips when its group is recovered from it alone. It exceeds the number of terms that the replica can have
 /// lost or missed.
-pub const TERMS_SKIPPED: u64 = 1 << 20;
+pub const RECOVERY_TERM_GAP: u64 = 1 << 20;
 
 /// How long cluster health must be unchanged before leaders are rebalanced, in milliseconds.
-pub const CALM_MS: u64 = 3_000;
+pub const LEADER_BALANCE_DELAY_MS: u64 = 3_000;
 /// Interval between a node's leadership transfers for balance, in milliseconds. This results in a few transfers per second in the
 /// cluster.
-pub const SPREAD_EVERY_MS: u64 = 200;
+pub const LEADER_BALANCE_INTERVAL_MS: u64 = 200;
 
 /// How long the next leader has to acknowledge one more entry before a transfer, in milliseconds.
-pub const PROOF_MS: u64 = 50;
+pub const TRANSFER_PROBE_TIMEOUT_MS: u64 = 50;
 
 /// How long a stopping node waits for leadership of its groups to move, in milliseconds.
-pub const HAND_OVER_MS: u64 = 2_000;
+pub const HAND_OVER_TIMEOUT_MS: u64 = 2_000;
 
 mail_model::limits_table!("replication":
     PAYLOAD_BYTES_MAX, BLOB_BYTES_MAX, REPLICATE_BYTES_MAX, READ_BYTES_MAX, APPLY_ENTRIES_MAX, APPLY_BYTES_MAX,
-    COPY_BYTES_MAX, COPY_ROWS_MAX, COPY_BLOBS_MAX, PACED_BYTES, PACE_PAUSE_FACTOR, PACE_PAUSE_MS_MIN, PACE_PAUSE_MS_MAX,
-    USERS_PRESENT_MS, COPY_STEPS_AT_ONCE, FEED_EVENTS_MAX, SNAPSHOT_STEP_MS, HEARTBEAT_MS, LEADER_MISSED_MS,
-    ELECTION_TIMEOUT_MS_MIN, ELECTION_TIMEOUT_MS_MAX, BEAT_FRAMES_MAX, BEATS_PER_FRAME_MAX, BEAT_WITHIN_MS, LANE_OUTCOMES_MAX, LANE_REPLY_BYTES_MAX,
-    ENTRY_FRAMES_MAX, SHARED_FRAME_BYTES_MAX, NEAR_MS, SHARED_REQUEST_BYTES_MAX,
-    GROUPS_PER_FRAME_MAX, SHARED_READ_MS, CONFIRM_WITHIN_MS, REST_AFTER_BEATS, REST_BEATS_MAX, ROLL_CALL_MS,
-    REPLICATE_ENTRIES_MAX, ADMIT_QUEUED_BYTES_MAX, LIVENESS_MS, DEAD_AFTER_MS, HAND_OVER_RETRY_MS, CLOCK_OFF_MS,
-    CLOCK_JUMP_MS, CLOCK_ACCEPT_MS, CLOCK_SAMPLE_MS, CLOCK_ROUND_TRIP_MS, LEADERLESS_MS, ATTEMPT_MS, RETRY_MS_MIN,
-    RETRY_MS_MAX, SETTLE_MS_MAX, LOCAL_WAIT_MS, COMMIT_NEWS_LOOK_MS, COMMIT_NEWS_LOOKS, APPLY_TOGETHER_MS, LOCAL_READ_MS, FOLLOW_MS, FOLLOW_CROWDED_MS, FOLLOWS_MAX, LOG_KEEP_BYTES, LOG_HELD_FACTOR, LOG_CHECK_MS, FREE_BODIES_MS, ASK_SEEN_MS, READ_GIVEN_UP_MS, READ_SHELVES_MS, BEHIND_MAX, DIGEST_MS,
-    DIGEST_PAGE_BYTES, DIGESTS_KEPT, MEMBERS_MS, MAJORITY_LOOKS, MAJORITY_LOOK_MS, TERMS_SKIPPED, CALM_MS, SPREAD_EVERY_MS, PROOF_MS, HAND_OVER_MS,
+    COPY_BYTES_MAX, COPY_ROWS_MAX, COPY_BLOBS_MAX, TRANSFER_BYTES_PER_YIELD as "PACED_BYTES", PACE_PAUSE_FACTOR,
+    PACE_PAUSE_MS_MIN, PACE_PAUSE_MS_MAX, USER_TRAFFIC_WINDOW_MS as "USERS_PRESENT_MS",
+    COPY_STEP_CONCURRENCY as "COPY_STEPS_AT_ONCE", FEED_EVENTS_MAX, SNAPSHOT_STEP_TIMEOUT_MS as "SNAPSHOT_STEP_MS",
+    HEARTBEAT_MS, LEADER_SILENCE_TIMEOUT_MS as "LEADER_MISSED_MS", ELECTION_TIMEOUT_MS_MIN, ELECTION_TIMEOUT_MS_MAX,
+    HEARTBEAT_FRAMES_MAX as "BEAT_FRAMES_MAX", HEARTBEATS_PER_FRAME_MAX as "BEATS_PER_FRAME_MAX",
+    HEARTBEAT_BATCH_TIMEOUT_MS as "BEAT_WITHIN_MS", SESSION_OUTCOMES_MAX as "LANE_OUTCOMES_MAX",
+    SESSION_REPLY_BYTES_MAX as "LANE_REPLY_BYTES_MAX", ENTRY_FRAMES_MAX, SHARED_FRAME_BYTES_MAX,
+    SHARED_FRAME_RTT_MS_MAX as "NEAR_MS", SHARED_REQUEST_BYTES_MAX, GROUPS_PER_FRAME_MAX,
+    SHARED_READ_TIMEOUT_MS as "SHARED_READ_MS", CONFIRM_TIMEOUT_MS as "CONFIRM_WITHIN_MS",
+    QUIESCE_DELAY_HEARTBEATS as "REST_AFTER_BEATS", QUIESCENT_HEARTBEATS_MAX as "REST_BEATS_MAX",
+    ROLL_CALL_TIMEOUT_MS as "ROLL_CALL_MS", REPLICATE_ENTRIES_MAX, ADMIT_QUEUED_BYTES_MAX,
+    LIVENESS_INTERVAL_MS as "LIVENESS_MS", LIVENESS_TIMEOUT_MS as "DEAD_AFTER_MS",
+    FAILOVER_RETRY_INTERVAL_MS as "HAND_OVER_RETRY_MS", CLOCK_OFFSET_MS_MAX as "CLOCK_OFF_MS", CLOCK_JUMP_MS,
+    CLOCK_TRUST_DELAY_MS as "CLOCK_ACCEPT_MS", CLOCK_SAMPLE_TTL_MS as "CLOCK_SAMPLE_MS", CLOCK_ROUND_TRIP_MS,
+    LEADERLESS_TIMEOUT_MS as "LEADERLESS_MS", ATTEMPT_TIMEOUT_MS as "ATTEMPT_MS", RETRY_MS_MIN, RETRY_MS_MAX,
+    SETTLE_MS_MAX, LOCAL_WAIT_MS, COMMIT_NOTIFY_CHECK_INTERVAL_MS as "COMMIT_NEWS_LOOK_MS",
+    COMMIT_NOTIFY_CHECKS as "COMMIT_NEWS_LOOKS", APPLY_BATCH_DELAY_MS as "APPLY_TOGETHER_MS",
+    LOCAL_READ_TIMEOUT_MS as "LOCAL_READ_MS", LONG_POLL_TIMEOUT_MS as "FOLLOW_MS",
+    LONG_POLL_BUSY_TIMEOUT_MS as "FOLLOW_CROWDED_MS", LONG_POLLS_MAX as "FOLLOWS_MAX",
+    LOG_RETENTION_BYTES as "LOG_KEEP_BYTES", LOG_BACKUP_RETENTION_FACTOR as "LOG_HELD_FACTOR",
+    LOG_CHECK_INTERVAL_MS as "LOG_CHECK_MS", FREE_BODIES_INTERVAL_MS as "FREE_BODIES_MS",
+    STARTUP_QUERY_TIMEOUT_MS as "ASK_SEEN_MS", READ_RETIRED_TIMEOUT_MS as "READ_GIVEN_UP_MS",
+    READ_SHELVES_TIMEOUT_MS as "READ_SHELVES_MS", LEARNER_LAG_MAX as "BEHIND_MAX", DIGEST_TIMEOUT_MS as "DIGEST_MS",
+    DIGEST_PAGE_BYTES, CACHED_DIGESTS_MAX as "DIGESTS_KEPT", MEMBER_CHANGE_TIMEOUT_MS as "MEMBERS_MS",
+    MAJORITY_CHECKS as "MAJORITY_LOOKS", MAJORITY_CHECK_INTERVAL_MS as "MAJORITY_LOOK_MS",
+    RECOVERY_TERM_GAP as "TERMS_SKIPPED", LEADER_BALANCE_DELAY_MS as "CALM_MS",
+    LEADER_BALANCE_INTERVAL_MS as "SPREAD_EVERY_MS", TRANSFER_PROBE_TIMEOUT_MS as "PROOF_MS",
+    HAND_OVER_TIMEOUT_MS as "HAND_OVER_MS",
 );

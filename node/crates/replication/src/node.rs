@@ -12,8 +12,8 @@ use placement::{FreeSpaceClass, GroupPlan, Members, WantedVotes};
 use shelf::ReplicaStore;
 
 use crate::api::{
-    Applied, BoxFuture, CheckedPiece, Command, Feed, GivenUpReplicas, GroupClient, ProposeError, QueryReply, ReadError,
-    StateMachine, Token,
+    Applied, BoxFuture, CheckedPiece, Command, DirectoryRetiredReplicas, Feed, GroupClient, ProposeError, QueryReply,
+    ReadError, StateMachine, Token,
 };
 use crate::archiving::BackupReader;
 use crate::members::{Comparison, Groups, MemberChangeError, MemberProgress, RecoveryError, Survivor};
@@ -66,9 +66,9 @@ impl<C: Runtime> Replicator<C> {
     #[must_use]
     pub fn new(config: ReplicatorConfig) -> Self {
         let plans = Plans::new(config.groups);
-        let others = plans.other_nodes(config.node);
-        let peers = Arc::new(Peers::new(config.node, others.len(), config.clock));
-        peers.set_nodes(others);
+        let other_nodes = plans.other_nodes(config.node);
+        let peers = Arc::new(Peers::new(config.node, other_nodes.len(), config.clock));
+        peers.set_nodes(other_nodes);
         let replicas = Arc::new(Replicas::new(peers.clone(), plans, config.shelves, config.max_level));
         let requests = Arc::new(Requests::new(peers.clone(), replicas.clone(), config.incarnation));
         let groups = Arc::new(Groups::new(peers.clone(), replicas.clone(), requests.clone()));
@@ -79,9 +79,9 @@ impl<C: Runtime> Replicator<C> {
             groups,
         });
         // Weak references avoid a cycle that would never be dropped.
-        let (elsewhere, own) = (Arc::downgrade(&node.requests), Arc::downgrade(&node));
-        node.replicas.set_remote(elsewhere);
-        node.peers.set_local_handler(own);
+        let (remote_replicas, local_handler) = (Arc::downgrade(&node.requests), Arc::downgrade(&node));
+        node.replicas.set_remote(remote_replicas);
+        node.peers.set_local_handler(local_handler);
         Self { node }
     }
 
@@ -134,8 +134,8 @@ impl<C: Runtime> Replicator<C> {
 impl<C: Runtime> Replicator<C> {
     /// Sets which local shelves are low on free space, until the next call. A group with a majority of replicas on shelves with
     /// [`FreeSpaceClass::NoGrowth`] or less rejects commands that grow it (DESIGN D12).
-    pub fn set_low_space_shelves(&self, short_of_room: Vec<(ShelfId, FreeSpaceClass)>) {
-        self.node.peers.set_low_space_shelves(short_of_room);
+    pub fn set_low_space_shelves(&self, low_space_shelves: Vec<(ShelfId, FreeSpaceClass)>) {
+        self.node.peers.set_low_space_shelves(low_space_shelves);
     }
 
     /// The locally led mail groups whose voters are so low on space that the group should free as much as it can.
@@ -144,14 +144,14 @@ impl<C: Runtime> Replicator<C> {
         if self.node.peers.health().low_space_shelves.is_empty() {
             return Vec::new();
         }
-        let fills_up = |group: &GroupId| {
+        let is_low_on_space = |group: &GroupId| {
             self.node.replicas.leader_of(*group).is_some_and(|leader| {
                 let members = leader.members().into_iter();
                 let members: Vec<_> = members.map(|(_, place, votes)| (place, votes)).collect();
                 self.node.peers.health().is_low_on_space(&members)
             })
         };
-        self.mail_groups().into_iter().filter(fills_up).collect()
+        self.mail_groups().into_iter().filter(is_low_on_space).collect()
     }
 
     /// Sets which local shelves should not lead, until the next call. Their replicas keep voting, and transfer leadership as soon
@@ -189,8 +189,8 @@ impl<C: Runtime> Replicator<C> {
     /// Runs local replicas until [`Replicator::stop`], or until their shelf fails. First asks the other nodes, in one batch, what
     /// they saw from these replicas, and waits at most [`crate::limits::STARTUP_QUERY_TIMEOUT_MS`]. The results are in the order
     /// of `specs`.
-    pub async fn start_replicas(&self, starting: Vec<ReplicaSpec>) -> Vec<Result<(), StartError>> {
-        C::start_replicas(&self.node, starting).await
+    pub async fn start_replicas(&self, specs: Vec<ReplicaSpec>) -> Vec<Result<(), StartError>> {
+        C::start_replicas(&self.node, specs).await
     }
 
     /// [`Replicator::start_replicas`] for a single replica.
@@ -214,8 +214,8 @@ impl<C: Runtime> Replicator<C> {
     }
 
     /// Registers doubtful replicas of a local shelf, until [`Replicator::stop_replica`].
-    pub async fn register_doubtful(&self, doubtful: Vec<ReplicaSpec>) {
-        self.node.replicas.register_doubtful(doubtful).await;
+    pub async fn register_doubtful(&self, specs: Vec<ReplicaSpec>) {
+        self.node.replicas.register_doubtful(specs).await;
     }
 
     /// Stops a replica that its group has removed. Its subscribers switch to other replicas.
@@ -234,8 +234,8 @@ impl<C: Runtime> Replicator<C> {
 
     /// Starts trimming the local replicas' logs to about `retention_bytes` each ([`crate::limits::LOG_RETENTION_BYTES`]). The
     /// task exits when the last handle is dropped.
-    pub fn start_log_retention(&self, keep_bytes: u64) {
-        self.node.replicas.start_log_retention(keep_bytes);
+    pub fn start_log_retention(&self, retention_bytes: u64) {
+        self.node.replicas.start_log_retention(retention_bytes);
     }
 
     /// Whether a replica runs on this node.
@@ -247,24 +247,24 @@ impl<C: Runtime> Replicator<C> {
     /// The status of every running local replica.
     #[must_use]
     pub fn status(&self) -> Vec<ReplicaStatus> {
-        let running = self.node.replicas.all();
-        running.iter().map(|replica| replica.status()).collect()
+        let running_replicas = self.node.replicas.all();
+        running_replicas.iter().map(|replica| replica.status()).collect()
     }
 
     /// The group's highest applied index on this node, or `None` without a running local replica.
     #[must_use]
     pub fn applied(&self, group: GroupId) -> Option<Token> {
-        let here = self.node.replicas.of_group(group).into_iter();
-        here.map(|replica| replica.applied()).max()
+        let local_replicas = self.node.replicas.of_group(group).into_iter();
+        local_replicas.map(|replica| replica.applied()).max()
     }
 
     /// Waits until a local replica of the group has applied more than `previous`. Never returns if this node runs no replica of
     /// the group. Cancel safe.
-    pub async fn wait_applied_beyond(&self, group: GroupId, before: Option<Token>) {
+    pub async fn wait_applied_beyond(&self, group: GroupId, previous: Option<Token>) {
         match self.node.replicas.most_applied_first(group).first() {
             Some(replica) => {
                 let applied = replica.machine().applied();
-                applied.wait_for(|applied| Some(*applied) > before).await;
+                applied.wait_for(|applied| Some(*applied) > previous).await;
             }
             None => std::future::pending().await,
         }
@@ -284,9 +284,9 @@ impl<C: Runtime> Replicator<C> {
 
     /// Records the planned locations of replicas, for groups without a local replica, and the retired replicas. From then on this
     /// node ignores votes and leader messages from retired replicas.
-    pub fn set_placement(&self, groups: Vec<GroupPlan>, given_up: GivenUpReplicas) {
+    pub fn set_placement(&self, groups: Vec<GroupPlan>, retired_replicas: DirectoryRetiredReplicas) {
         self.node.replicas.plans.replace(groups);
-        self.node.replicas.retired.merge(given_up);
+        self.node.replicas.retired.merge(retired_replicas);
     }
 
     /// Whether a directory that was last recovered at this time is the newest directory known to this node. Data from a
@@ -343,8 +343,8 @@ impl<C: Runtime> Replicator<C> {
     /// # Errors
     /// The replica is not running.
     pub async fn bootstrap_alone(&self, replica: ReplicaId) -> Result<(), String> {
-        let first = self.node.replicas.get(replica).ok_or("the replica is not running")?;
-        first.initialize(vec![(replica, first.place())]).await
+        let first_replica = self.node.replicas.get(replica).ok_or("the replica is not running")?;
+        first_replica.initialize(vec![(replica, first_replica.place())]).await
     }
 
     /// Compares the replicas of a group. Returns `None` if this node does not lead it.
@@ -388,8 +388,8 @@ impl<C: Runtime> Replicator<C> {
     ///
     /// # Errors
     /// The reason for the failure. The group keeps its level, and a later retry may succeed.
-    pub async fn raise_level(&self, group: GroupId, allowed: Level) -> Result<Option<Level>, String> {
-        self.node.groups.raise_level(group, allowed).await
+    pub async fn raise_level(&self, group: GroupId, cluster_level: Level) -> Result<Option<Level>, String> {
+        self.node.groups.raise_level(group, cluster_level).await
     }
 
     /// Records a level that the cluster has reached.
@@ -427,18 +427,18 @@ impl Replicator<TokioTypes> {
         let members = members.into_iter().map(|(id, place, votes)| (place, id, votes.new));
         let health = peers.health().clone();
         let order = placement::archivers_of(group, members.collect(), |place| health.is_bad(place));
-        let is_alone = order.iter().all(|id| replicas.get(*id).is_some());
-        let tap = |(rank, id)| {
+        let are_all_local = order.iter().all(|id| replicas.get(*id).is_some());
+        let reader_for = |(rank, id)| {
             let replica = replicas.get(id).filter(|replica| !replica.has_stopped())?;
             Some(BackupReader {
                 machine: replica.machine().clone(),
                 remote: requests.clone(),
                 log_pins: replicas.holds.clone(),
                 rank,
-                is_single_node: is_alone,
+                is_single_node: are_all_local,
             })
         };
-        order.into_iter().enumerate().filter_map(tap).collect()
+        order.into_iter().enumerate().filter_map(reader_for).collect()
     }
 
     /// Commits a no-op entry to advance the group's position. Returns whether it succeeded.
@@ -455,8 +455,8 @@ impl Replicator<TokioTypes> {
     /// Sets how far each group is archived. Until the next call, local replicas retain the log after that entry, within the limit
     /// [`crate::limits::LOG_BACKUP_RETENTION_FACTOR`]. A shelf that is filling up does not wait for the archive of the
     /// `lagging_groups`.
-    pub fn hold_logs(&self, archived: BTreeMap<GroupId, LogIndex>, late: BTreeSet<GroupId>) {
-        self.node.replicas.holds.set_archived(archived, late);
+    pub fn hold_logs(&self, archived: BTreeMap<GroupId, LogIndex>, lagging_groups: BTreeSet<GroupId>) {
+        self.node.replicas.holds.set_archived(archived, lagging_groups);
     }
 }
 

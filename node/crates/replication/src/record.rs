@@ -68,24 +68,24 @@ pub(crate) trait Record: Sized {
 }
 
 /// Initial buffer capacity, enough for most rows.
-const ROW_BYTES: usize = 256;
+const ROW_CAPACITY_BYTES: usize = 256;
 
 /// Writes the version byte and `row`, then `trailing_bytes` unchanged.
-pub(crate) fn encode_record<T: Encode<()>>(row: &T, rest: &[u8]) -> Bytes {
-    encode_record_parts(row, &[rest])
+pub(crate) fn encode_record<T: Encode<()>>(row: &T, trailing_bytes: &[u8]) -> Bytes {
+    encode_record_parts(row, &[trailing_bytes])
 }
 
 /// Like [`encode_record`], with the trailing bytes in parts. Each part is copied only once, because some parts hold megabytes.
 pub(crate) fn encode_record_parts<T: Encode<()>>(row: &T, parts: &[&[u8]]) -> Bytes {
-    let rest_len: usize = parts.iter().map(|part| part.len()).sum();
-    let mut bytes = Vec::with_capacity(ROW_BYTES + rest_len);
+    let trailing_len: usize = parts.iter().map(|part| part.len()).sum();
+    let mut bytes = Vec::with_capacity(ROW_CAPACITY_BYTES + trailing_len);
     bytes.push(VERSION);
     // Writing to a vector cannot fail.
     minicbor::encode(row, &mut bytes).unwrap_or_else(|error| match error {
         error if error.is_message() => unreachable!("our rows always encode: {error}"),
         _ => unreachable!("writing to a vector cannot fail"),
     });
-    bytes.reserve_exact(rest_len);
+    bytes.reserve_exact(trailing_len);
     for part in parts {
         bytes.extend_from_slice(part);
     }
@@ -317,7 +317,7 @@ impl Record for StoredMembership {
 impl Record for Entry {
     fn to_record(&self) -> Bytes {
         let log_id = LogIdRow::from(&self.log_id);
-        let (payload, rest): (_, &[u8]) = match &self.payload {
+        let (payload, trailing_bytes): (_, &[u8]) = match &self.payload {
             EntryPayload::Blank => (PayloadRow::Blank, &[]),
             EntryPayload::Membership(membership) => {
                 let membership = membership.into();
@@ -333,11 +333,11 @@ impl Record for Entry {
                 (row, &command.payload)
             }
         };
-        encode_record(&EntryRow { log_id, payload }, rest)
+        encode_record(&EntryRow { log_id, payload }, trailing_bytes)
     }
 
     fn from_record(record: &Bytes) -> Result<Self, RecordError> {
-        let (row, rest) = decode_record::<EntryRow>("entry", record)?;
+        let (row, trailing_bytes) = decode_record::<EntryRow>("entry", record)?;
         let payload = match row.payload {
             PayloadRow::Blank => EntryPayload::Blank,
             PayloadRow::Membership { membership } => EntryPayload::Membership(membership.try_into()?),
@@ -350,7 +350,7 @@ impl Record for Entry {
                 kind,
                 request,
                 log_time_ms,
-                payload: rest,
+                payload: trailing_bytes,
                 blob_len,
                 blob: None,
             }),

@@ -43,8 +43,8 @@ pub async fn sleep(duration: Duration) {
 }
 
 /// Waits for `future` for at most `limit` of virtual time.
-pub async fn timeout<T>(within: Duration, future: impl Future<Output = T> + Send) -> Option<T> {
-    SimTypes::timeout(within, future).await.ok()
+pub async fn timeout<T>(limit: Duration, future: impl Future<Output = T> + Send) -> Option<T> {
+    SimTypes::timeout(limit, future).await.ok()
 }
 
 /// Virtual time since the run began.

@@ -44,7 +44,7 @@ pub trait Transport: Send + Sync + 'static {
         to: NodeId,
         class: Class,
         request: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>>;
 }
 
@@ -57,7 +57,7 @@ pub(crate) trait ReplicaTransport: Transport {
         to: ReplicaPlace,
         class: Class,
         request: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>>;
 }
 

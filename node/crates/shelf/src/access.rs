@@ -19,14 +19,14 @@ impl Shelf {
     pub fn check_access(&self) -> Result<(), ShelfError> {
         let core = self.core();
         core.check_open()?;
-        let all = AccessFlags::R_OK | AccessFlags::W_OK | AccessFlags::X_OK;
+        let required_access = AccessFlags::R_OK | AccessFlags::W_OK | AccessFlags::X_OK;
         for dir in core
             .dir
             .get()
             .into_iter()
             .flat_map(|dir| [dir.clone(), dir.join(DATABASE)])
         {
-            let error = match faccessat(AT_FDCWD, &dir, all, AtFlags::AT_EACCESS) {
+            let error = match faccessat(AT_FDCWD, &dir, required_access, AtFlags::AT_EACCESS) {
                 Err(errno @ (Errno::EACCES | Errno::EROFS)) => {
                     ShelfError::io(&core.label, "check permissions", dir.display(), &errno.into())
                 }

@@ -30,10 +30,10 @@ pub(crate) struct BlobFile {
 /// Total and garbage bytes in the blob files of a shelf, and the used and free bytes of its disk.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct BlobUsage {
-    pub(crate) total: u64,
-    pub(crate) garbage: u64,
-    pub(crate) used: u64,
-    pub(crate) free: u64,
+    pub(crate) total_bytes: u64,
+    pub(crate) garbage_bytes: u64,
+    pub(crate) disk_used_bytes: u64,
+    pub(crate) disk_free_bytes: u64,
 }
 
 /// The blob files of one open database.
@@ -59,9 +59,9 @@ impl BlobFiles {
     pub(crate) fn before_write(&self, batch: &Batch) -> Option<MutexGuard<'_, Option<Vec<u8>>>> {
         let mut ops = batch.ops().iter().filter(|op| column_of(op) == Column::Blob).peekable();
         ops.peek()?;
-        let mut copied = self.key_being_copied.lock();
-        copied.take_if(|key| ops.any(|op| changes(op, key)));
-        Some(copied)
+        let mut copying_key = self.key_being_copied.lock();
+        copying_key.take_if(|key| ops.any(|op| modifies_key(op, key)));
+        Some(copying_key)
     }
 
     /// Rewrites the value of `key`, so that it moves to a new file. `read` fetches that value. Returns the bytes written.
@@ -76,8 +76,8 @@ impl BlobFiles {
         let _guard = self.copy_lock.lock();
         *self.key_being_copied.lock() = Some(key.to_vec());
         let value = read();
-        let mut copied = self.key_being_copied.lock();
-        match (copied.take(), value) {
+        let mut copying_key = self.key_being_copied.lock();
+        match (copying_key.take(), value) {
             (Some(_), Ok(Some(value))) => {
                 let written = self.db.put_cf(self.column()?, key, &value);
                 written.map_err(|error| ShelfError::rocks(&self.label, "copy piece", &error))?;
@@ -93,10 +93,10 @@ impl BlobFiles {
         let fs_stats =
             statvfs(dir).map_err(|errno| ShelfError::io(&self.label, QUERY_OPERATION, dir.display(), &errno.into()))?;
         Ok(BlobUsage {
-            total: self.numeric_property("rocksdb.live-blob-file-size")?,
-            garbage: self.numeric_property("rocksdb.live-blob-file-garbage-size")?,
-            used: fs_stats.blocks().saturating_sub(fs_stats.blocks_free()) * fs_stats.fragment_size(),
-            free: fs_stats.blocks_available() * fs_stats.fragment_size(),
+            total_bytes: self.numeric_property("rocksdb.live-blob-file-size")?,
+            garbage_bytes: self.numeric_property("rocksdb.live-blob-file-garbage-size")?,
+            disk_used_bytes: fs_stats.blocks().saturating_sub(fs_stats.blocks_free()) * fs_stats.fragment_size(),
+            disk_free_bytes: fs_stats.blocks_available() * fs_stats.fragment_size(),
         })
     }
 
@@ -105,7 +105,7 @@ impl BlobFiles {
         let text = self.property("rocksdb.sstables")?;
         let lines = text.lines().filter(|line| line.starts_with("blob_file_number:"));
         lines
-            .map(|line| parse(line).ok_or_else(|| self.unexpected(line)))
+            .map(|line| parse(line).ok_or_else(|| self.unexpected_reply(line)))
             .collect()
     }
 
@@ -116,18 +116,18 @@ impl BlobFiles {
     /// Flushes all memtables, so that the copies no longer take space in the write-ahead log. Returns a database sequence number
     /// that is not older than any copy.
     pub(crate) fn flush(&self) -> Result<u64, ShelfError> {
-        let change = self.db.latest_sequence_number();
+        let sequence = self.db.latest_sequence_number();
         for column in Column::ALL {
             let flushed = self.db.flush_cf(family(&self.label, &self.db, column)?);
             flushed.map_err(|error| ShelfError::rocks(&self.label, "write copies", &error))?;
         }
-        Ok(change)
+        Ok(sequence)
     }
 
     /// Whether a snapshot still sees the database as it was before the sequence number `sequence`.
-    pub(crate) fn has_snapshot_before(&self, change: u64) -> Result<bool, ShelfError> {
+    pub(crate) fn has_snapshot_before(&self, sequence: u64) -> Result<bool, ShelfError> {
         // 0 means that no snapshot exists.
-        Ok((1..change).contains(&self.numeric_property("rocksdb.oldest-snapshot-sequence")?))
+        Ok((1..sequence).contains(&self.numeric_property("rocksdb.oldest-snapshot-sequence")?))
     }
 
     fn column(&self) -> Result<&ColumnFamily, ShelfError> {
@@ -136,19 +136,19 @@ impl BlobFiles {
 
     fn property(&self, name: &str) -> Result<String, ShelfError> {
         let value = self.db.property_value_cf(self.column()?, name);
-        value.ok().flatten().ok_or_else(|| self.unexpected(name))
+        value.ok().flatten().ok_or_else(|| self.unexpected_reply(name))
     }
 
     fn numeric_property(&self, name: &str) -> Result<u64, ShelfError> {
-        self.property(name)?.parse().map_err(|_| self.unexpected(name))
+        self.property(name)?.parse().map_err(|_| self.unexpected_reply(name))
     }
 
-    fn unexpected(&self, what: &str) -> ShelfError {
+    fn unexpected_reply(&self, detail: &str) -> ShelfError {
         ShelfError::new(
             &self.label,
             ErrorClass::Bug,
             QUERY_OPERATION,
-            format_args!("unexpected answer: {what}"),
+            format_args!("unexpected answer: {detail}"),
         )
     }
 }
@@ -167,10 +167,10 @@ fn column_of(op: &BatchOp) -> Column {
     *column
 }
 
-fn changes(op: &BatchOp, copied: &[u8]) -> bool {
+fn modifies_key(op: &BatchOp, copying_key: &[u8]) -> bool {
     match op {
-        BatchOp::Put { key, .. } | BatchOp::Delete { key, .. } => key == copied,
-        BatchOp::DeleteRange { from, to, .. } => (from.as_slice()..to.as_slice()).contains(&copied),
+        BatchOp::Put { key, .. } | BatchOp::Delete { key, .. } => key == copying_key,
+        BatchOp::DeleteRange { from, to, .. } => (from.as_slice()..to.as_slice()).contains(&copying_key),
     }
 }
 
@@ -178,11 +178,11 @@ fn changes(op: &BatchOp, copied: &[u8]) -> bool {
 mod tests {
     use super::*;
     use crate::engine::Engine;
-    use crate::rocks_engine::tests::scratch;
+    use crate::rocks_engine::tests::temp_engine;
 
     #[test]
     fn a_copy_never_undoes_a_write_that_came_after_its_read() {
-        let (_dir, engine) = scratch();
+        let (_dir, engine) = temp_engine();
         let write = |change: fn(&mut Batch)| {
             let mut batch = Batch::new();
             change(&mut batch);

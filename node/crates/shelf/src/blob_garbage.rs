@@ -59,9 +59,9 @@ struct Round {
     /// Remaining keys of the current file.
     keys: std::vec::IntoIter<BlobKey>,
     /// The lowest and the highest key that the round has seen.
-    span: Option<(BlobKey, BlobKey)>,
+    key_span: Option<(BlobKey, BlobKey)>,
     /// The database's sequence number when all copies were done.
-    copied_at: Option<u64>,
+    copy_end_sequence: Option<u64>,
 }
 
 impl Shelf {
@@ -100,12 +100,12 @@ impl Collector {
             self.shelf.throttle(began, bytes as u64, self.bytes_per_second)?;
             return Ok(damaged.map_or(CollectStep::More, CollectStep::Damaged));
         }
-        match (round.files.last(), round.copied_at) {
+        match (round.files.last(), round.copy_end_sequence) {
             (Some(&number), _) => round.begin_file(keys_of(&core, files, number)?),
-            (None, None) => round.copied_at = Some(files.flush().map_err(|error| core.fail(error))?),
-            (None, Some(change)) if files.has_snapshot_before(change)? => return Ok(CollectStep::Idle),
+            (None, None) => round.copy_end_sequence = Some(files.flush().map_err(|error| core.fail(error))?),
+            (None, Some(sequence)) if files.has_snapshot_before(sequence)? => return Ok(CollectStep::Idle),
             (None, Some(_)) => {
-                if let Some((lowest, highest)) = round.span {
+                if let Some((lowest, highest)) = round.key_span {
                     engine.reclaim_range(&KeyRange::new(lowest, [&highest[..], &[0]].concat()));
                 }
                 self.round = None;
@@ -116,14 +116,14 @@ impl Collector {
 
     fn begin_round(&mut self, files: &BlobFiles) -> Result<CollectStep, ShelfError> {
         let usage = files.usage()?;
-        let (spare, mut chosen) = (garbage_budget(usage, self.full_permille), Vec::new());
-        if should_collect(usage.total, usage.garbage, spare, self.is_collecting) {
-            let (stay, others): (Vec<_>, _) = files
+        let (budget, mut chosen) = (garbage_budget(usage, self.full_permille), Vec::new());
+        if should_collect(usage.total_bytes, usage.garbage_bytes, budget, self.is_collecting) {
+            let (already_selected, candidates): (Vec<_>, _) = files
                 .list()?
                 .into_iter()
                 .partition(|file| self.selected_files.contains(&file.number));
-            chosen = choose_files(others, spare, usage.free, self.is_collecting);
-            self.selected_files = stay.iter().map(|file| file.number).collect();
+            chosen = choose_files(candidates, budget, usage.disk_free_bytes, self.is_collecting);
+            self.selected_files = already_selected.iter().map(|file| file.number).collect();
             self.selected_files.extend(&chosen);
         }
         self.is_collecting = !chosen.is_empty();
@@ -143,8 +143,8 @@ impl Round {
     fn begin_file(&mut self, keys: Vec<BlobKey>) {
         self.files.pop();
         for &key in &keys {
-            let (lowest, highest) = self.span.unwrap_or((key, key));
-            self.span = Some((lowest.min(key), highest.max(key)));
+            let (lowest, highest) = self.key_span.unwrap_or((key, key));
+            self.key_span = Some((lowest.min(key), highest.max(key)));
         }
         self.keys = keys.into_iter();
     }
@@ -196,34 +196,38 @@ fn piece_in_use(core: &Core, key: &[u8]) -> Result<Option<DamagedPiece>, ShelfEr
 
 /// The bytes of garbage that the disk can afford: the space left until it is `full_permille` full, with a small minimum.
 fn garbage_budget(usage: BlobUsage, full_permille: u32) -> u64 {
-    let permille = (usage.used + usage.free) / 1_000;
-    let until_full = (permille * u64::from(full_permille)).saturating_sub(usage.used);
+    let permille = (usage.disk_used_bytes + usage.disk_free_bytes) / 1_000;
+    let until_full = (permille * u64::from(full_permille)).saturating_sub(usage.disk_used_bytes);
     until_full.max(permille * GARBAGE_PERMILLE_MIN)
 }
 
-fn should_collect(all: u64, garbage: u64, spare: u64, is_collecting: bool) -> bool {
-    let threshold = (all / 4).min(spare);
+fn should_collect(total_bytes: u64, garbage: u64, budget: u64, is_collecting: bool) -> bool {
+    let threshold = (total_bytes / 4).min(budget);
     garbage > if is_collecting { threshold / 2 } else { threshold }
 }
 
 /// Selects the files of the next round: those with the largest share of garbage. Their copies use at most an eighth of the `free`
 /// bytes, unless the first file alone needs more.
-fn choose_files(mut files: Vec<BlobFile>, spare: u64, free: u64, is_collecting: bool) -> Vec<u64> {
+fn choose_files(mut files: Vec<BlobFile>, budget: u64, free: u64, is_collecting: bool) -> Vec<u64> {
     files.sort_by_key(|file| Reverse((file.garbage_bytes * 1_000).div_ceil(file.bytes.max(1))));
-    let mut all: u64 = files.iter().map(|file| file.bytes).sum();
+    let mut total_bytes: u64 = files.iter().map(|file| file.bytes).sum();
     let mut garbage: u64 = files.iter().map(|file| file.garbage_bytes).sum();
-    let (mut chosen, mut bytes, mut copies) = (Vec::new(), 0, 0);
+    let (mut chosen, mut bytes, mut copy_bytes) = (Vec::new(), 0, 0);
     for file in files {
         bytes += file.bytes;
-        copies += file.bytes.saturating_sub(file.garbage_bytes);
+        copy_bytes += file.bytes.saturating_sub(file.garbage_bytes);
         let is_selected = match chosen.is_empty() {
-            true => should_collect(all, garbage, spare, is_collecting),
-            false => should_collect(all, garbage, spare, true) && bytes <= GARBAGE_ROUND_BYTES && copies <= free / 8,
+            true => should_collect(total_bytes, garbage, budget, is_collecting),
+            false => {
+                should_collect(total_bytes, garbage, budget, true)
+                    && bytes <= GARBAGE_ROUND_BYTES
+                    && copy_bytes <= free / 8
+            }
         };
         if !is_selected {
             break;
         }
-        all -= file.garbage_bytes;
+        total_bytes -= file.garbage_bytes;
         garbage -= file.garbage_bytes;
         chosen.push(file.number);
     }
@@ -236,7 +240,7 @@ mod tests {
 
     #[test]
     fn collection_runs_at_a_quarter_garbage_or_low_free_space() {
-        let is_worth_it = |garbage, spare, is_collecting| should_collect(1_000, garbage, spare, is_collecting);
+        let is_worth_it = |garbage, budget, is_collecting| should_collect(1_000, garbage, budget, is_collecting);
         assert!(!is_worth_it(0, 0, false) && !is_worth_it(0, 0, true));
         assert!(!is_worth_it(250, 10_000, false) && is_worth_it(251, 10_000, false));
         assert!(!is_worth_it(125, 10_000, true) && is_worth_it(126, 10_000, true));
@@ -245,19 +249,19 @@ mod tests {
 
     #[test]
     fn garbage_is_collected_before_the_shelf_counts_as_full() {
-        let begins = |mail: u64, garbage: u64| {
+        let starts_collecting = |mail: u64, garbage: u64| {
             let used = mail + garbage;
-            let held = BlobUsage {
-                total: used,
-                garbage,
-                used,
-                free: 100_000 - used,
+            let usage = BlobUsage {
+                total_bytes: used,
+                garbage_bytes: garbage,
+                disk_used_bytes: used,
+                disk_free_bytes: 100_000 - used,
             };
-            should_collect(used, garbage, garbage_budget(held, 950), false)
+            should_collect(used, garbage, garbage_budget(usage, 950), false)
         };
-        assert!(!begins(91_000, 2_000) && begins(91_000, 2_001));
+        assert!(!starts_collecting(91_000, 2_000) && starts_collecting(91_000, 2_001));
         assert!(
-            !begins(96_000, 500) && begins(96_000, 501),
+            !starts_collecting(96_000, 500) && starts_collecting(96_000, 501),
             "less is not worth the copies"
         );
     }

@@ -32,11 +32,11 @@ pub(crate) fn first_key(
         key <= range.from.as_slice() || (scan(&KeyRange::new(range.from.clone(), key), &mut visit).is_ok() && is_empty)
     };
     let mut key = vec![0; PREFIX_BYTES + size_of::<u64>()];
-    for at in 0..key.len() {
+    for byte_index in 0..key.len() {
         for bit in (0..u8::BITS).rev() {
-            key[at] |= 1 << bit;
+            key[byte_index] |= 1 << bit;
             if !is_empty_below(&key) {
-                key[at] ^= 1 << bit;
+                key[byte_index] ^= 1 << bit;
             }
         }
     }

@@ -21,7 +21,7 @@ type Head = [u8; 32 + size_of::<BlobKey>()];
 /// The keys of all records whose heads can be read, in the order of the file. Stops after [`BAD_SECTORS_MAX`] failed reads.
 pub(crate) fn keys(file: impl Read + Seek) -> io::Result<Vec<BlobKey>> {
     let mut file = BufReader::new(file);
-    let (mut keys, mut at, mut bad_sectors) = (Vec::new(), 0, 0);
+    let (mut keys, mut offset, mut bad_sectors) = (Vec::new(), 0, 0);
     let mut head: Head = [0; _];
     while bad_sectors < BAD_SECTORS_MAX {
         match file.read_exact(&mut head) {
@@ -31,12 +31,12 @@ pub(crate) fn keys(file: impl Read + Seek) -> io::Result<Vec<BlobKey>> {
                 // If no record begins at this offset, the next record may begin at any later byte.
                 let step = record.map_or(1, |(_, value_bytes)| head.len() as u64 + u64::from(value_bytes));
                 file.seek_relative(step.cast_signed() - (head.len() as u64).cast_signed())?;
-                at += step;
+                offset += step;
             }
             Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => break,
             Err(error) if ErrorClass::from_io(&error) == ErrorClass::Medium => {
                 bad_sectors += 1;
-                at = file.seek(SeekFrom::Start((at + 1).next_multiple_of(SECTOR_BYTES)))?;
+                offset = file.seek(SeekFrom::Start((offset + 1).next_multiple_of(SECTOR_BYTES)))?;
             }
             Err(error) => return Err(error),
         }
@@ -46,7 +46,7 @@ pub(crate) fn keys(file: impl Read + Seek) -> io::Result<Vec<BlobKey>> {
 
 /// The key and the length of the value, if a record begins with these bytes.
 fn parse(head: &Head) -> Option<(BlobKey, u32)> {
-    let number = |at: usize| head[at..].first_chunk().copied().map(u64::from_le_bytes);
+    let number = |offset: usize| head[offset..].first_chunk().copied().map(u64::from_le_bytes);
     let is_record = number(0)? == size_of::<BlobKey>() as u64 && has_checksum(&head[..24], *head[24..].first_chunk()?);
     is_record.then_some((*head.last_chunk()?, number(8)?.try_into().ok()?))
 }
@@ -60,7 +60,7 @@ mod tests {
 
     use super::*;
     use crate::engine::{Batch, Column, Engine};
-    use crate::rocks_engine::tests::scratch;
+    use crate::rocks_engine::tests::temp_engine;
 
     /// A file of which some bytes cannot be read.
     struct FaultyFile<'b>(Cursor<&'b [u8]>, Range<u64>, Errno);
@@ -84,23 +84,26 @@ mod tests {
 
     #[test]
     fn a_bad_sector_hides_only_the_keys_in_it() {
-        let (_dir, engine) = scratch();
+        let (_dir, engine) = temp_engine();
         let mut batch = Batch::new();
         (0..6).for_each(|number| batch.put(Column::Blob, [number; size_of::<BlobKey>()], vec![7; 3_000]));
         engine.write(&batch).unwrap();
         engine.reclaim().unwrap();
         let files = engine.blob_files().unwrap();
         let mut bytes = std::fs::read(files.path(files.list().unwrap()[0].number)).unwrap();
-        let found = |bytes: &[u8], bad, errno| {
+        let read_keys = |bytes: &[u8], bad, errno| {
             let keys = keys(FaultyFile(Cursor::new(bytes), bad, errno));
             keys.map(|keys| keys.iter().map(|key| key[0]).collect::<Vec<_>>())
         };
-        let nowhere = u64::MAX..u64::MAX;
-        assert_eq!(found(&bytes, nowhere.clone(), Errno::EIO).unwrap(), [0, 1, 2, 3, 4, 5]);
-        assert_eq!(found(&bytes, 4_096..8_192, Errno::EIO).unwrap(), [0, 1, 3, 4, 5]);
-        assert_eq!(found(&bytes, 4_096..u64::MAX, Errno::EIO).unwrap(), [0, 1]);
-        assert!(found(&bytes, 4_096..8_192, Errno::ENOTCONN).is_err());
+        let no_bad_range = u64::MAX..u64::MAX;
+        assert_eq!(
+            read_keys(&bytes, no_bad_range.clone(), Errno::EIO).unwrap(),
+            [0, 1, 2, 3, 4, 5]
+        );
+        assert_eq!(read_keys(&bytes, 4_096..8_192, Errno::EIO).unwrap(), [0, 1, 3, 4, 5]);
+        assert_eq!(read_keys(&bytes, 4_096..u64::MAX, Errno::EIO).unwrap(), [0, 1]);
+        assert!(read_keys(&bytes, 4_096..8_192, Errno::ENOTCONN).is_err());
         bytes[4_096..8_192].fill(0);
-        assert_eq!(found(&bytes, nowhere, Errno::EIO).unwrap(), [0, 1, 3, 4, 5]);
+        assert_eq!(read_keys(&bytes, no_bad_range, Errno::EIO).unwrap(), [0, 1, 3, 4, 5]);
     }
 }

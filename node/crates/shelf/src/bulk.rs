@@ -21,31 +21,31 @@ pub struct BulkProgress {
 }
 
 /// Coordinates the bulk transfers of one shelf, and tracks user activity.
-pub struct Bulk {
-    work: Arc<Mutex<BulkProgress>>,
-    sends: Arc<Semaphore>,
+pub struct BulkCoordinator {
+    progress: Arc<Mutex<BulkProgress>>,
+    send_permits: Arc<Semaphore>,
     has_users: AtomicBool,
 }
 
-impl Default for Bulk {
+impl Default for BulkCoordinator {
     fn default() -> Self {
         Self {
-            work: Arc::default(),
-            sends: Arc::new(Semaphore::new(BULK_SENDS_MAX)),
+            progress: Arc::default(),
+            send_permits: Arc::new(Semaphore::new(BULK_SENDS_MAX)),
             has_users: AtomicBool::default(),
         }
     }
 }
 
-impl Bulk {
+impl BulkCoordinator {
     /// Acquires the lock for one bulk step. Dropping the guard releases the lock. Cancel safe.
     pub fn lock_step(&self) -> impl Future<Output = OwnedMutexGuard<BulkProgress>> + Send + 'static + use<> {
-        self.work.clone().lock_owned()
+        self.progress.clone().lock_owned()
     }
 
     /// Waits for one of [`BULK_SENDS_MAX`] permits to send. Never returns `None` while the shelf has a handle. Cancel safe.
     pub fn permit(&self) -> impl Future<Output = Option<OwnedSemaphorePermit>> + Send + 'static + use<> {
-        let sends = self.sends.clone();
+        let sends = self.send_permits.clone();
         async move { sends.acquire_owned().await.ok() }
     }
 

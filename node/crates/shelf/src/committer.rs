@@ -22,14 +22,14 @@ use std::time::{Duration, Instant};
 use mail_model::ReplicaId;
 use parking_lot::{Condvar, Mutex, MutexGuard, RwLock};
 
-use crate::bulk::Bulk;
+use crate::bulk::BulkCoordinator;
 use crate::encode::{self, Op};
 use crate::engine::{Batch, Column, Engine};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::incident::{Incidents, Reread};
 use crate::key;
 use crate::level::OpenLevel;
-use crate::limits::{COMMIT_BYTES_MAX, QUEUE_BYTES_MAX, RELEASE_POLL};
+use crate::limits::{COMMIT_BYTES_MAX, QUEUE_BYTES_MAX, RELEASE_POLL_INTERVAL};
 use crate::queue::{Queue, QueueItem};
 use crate::record;
 use crate::replica::Replica;
@@ -48,12 +48,12 @@ pub(crate) struct QueuedOp {
     pub(crate) number: u64,
     pub(crate) op: Op,
     /// `None` when no caller waits for the operation to be durable.
-    pub(crate) done: Option<Completion>,
+    pub(crate) completion: Option<Completion>,
 }
 
 /// A batch that is written and not yet synced.
 struct WrittenBatch {
-    done: Vec<Completion>,
+    completions: Vec<Completion>,
     sequence: u64,
     bytes: usize,
 }
@@ -79,34 +79,34 @@ pub(crate) struct Core {
     /// Held while a replica is created, opened or retired, across calls into the engine.
     pub(crate) replica_lifecycle_lock: Mutex<()>,
     pub(crate) incidents: Incidents,
-    pub(crate) bulk: Bulk,
+    pub(crate) bulk_transfers: BulkCoordinator,
     /// The shelf's directory, where damaged pieces are saved. A shelf in memory has none.
     pub(crate) dir: OnceLock<PathBuf>,
     pub(crate) level: OpenLevel,
     /// Number of the last batch written.
     sequence: AtomicU64,
     /// Held while a numbered batch is written, so that numbers reach the log in their order.
-    numbering: Mutex<()>,
+    numbering_lock: Mutex<()>,
     /// Number of the last batch that is durable: the high-water mark (DESIGN D10).
     pub(crate) acknowledged: Arc<AtomicU64>,
-    pub(crate) watch: Arc<CallTracker>,
+    pub(crate) call_tracker: Arc<CallTracker>,
     /// Alive while anything, such as a view, holds the engine.
     weak_engine: Weak<dyn Engine>,
     /// Batches that wait for [`Core::pump`]; `None` when a thread commits.
-    inline: Option<Mutex<Vec<WrittenBatch>>>,
+    simulated_batches: Option<Mutex<Vec<WrittenBatch>>>,
 }
 
 impl Core {
     /// Creates the core for `engine`, whose last batch had the number `sequence`.
     pub(crate) fn new(label: ShelfLabel, engine: Arc<dyn Engine>, sequence: u64, simulated: bool) -> Arc<Self> {
         let watch = CallTracker::new();
-        let held = Arc::downgrade(&engine);
+        let weak_engine = Arc::downgrade(&engine);
         let level = OpenLevel::new(engine.level_at_open());
         Arc::new_cyclic(|core| {
             let core = core.clone();
             let engine: Arc<dyn Engine> = Arc::new(WatchedEngine {
                 engine: Arc::new(RereadEngine { engine, core }),
-                watch: watch.clone(),
+                tracker: watch.clone(),
             });
             Self {
                 label,
@@ -118,15 +118,15 @@ impl Core {
                 replicas: Mutex::default(),
                 replica_lifecycle_lock: Mutex::default(),
                 incidents: Incidents::default(),
-                bulk: Bulk::default(),
+                bulk_transfers: BulkCoordinator::default(),
                 dir: OnceLock::new(),
                 level,
                 sequence: AtomicU64::new(sequence),
-                numbering: Mutex::default(),
+                numbering_lock: Mutex::default(),
                 acknowledged: Arc::new(AtomicU64::new(sequence)),
-                watch,
-                weak_engine: held,
-                inline: simulated.then(Mutex::default),
+                call_tracker: watch,
+                weak_engine,
+                simulated_batches: simulated.then(Mutex::default),
             }
         })
     }
@@ -135,7 +135,7 @@ impl Core {
     pub(crate) fn engine(&self) -> Result<Arc<dyn Engine>, ShelfError> {
         self.check()?;
         let engine = self.engine.read().clone();
-        engine.ok_or_else(|| self.closed("use"))
+        engine.ok_or_else(|| self.closed_error("use"))
     }
 
     /// Removes the engine. Every later call reports that the shelf is closed.
@@ -151,7 +151,7 @@ impl Core {
     /// Waits until the engine is released or `deadline` passes. Returns whether it was released.
     pub(crate) fn wait_released(&self, deadline: Instant) -> bool {
         while !self.is_released() && Instant::now() < deadline {
-            std::thread::sleep(RELEASE_POLL);
+            std::thread::sleep(RELEASE_POLL_INTERVAL);
         }
         self.is_released()
     }
@@ -165,12 +165,12 @@ impl Core {
     pub(crate) fn check_open(&self) -> Result<(), ShelfError> {
         self.check()?;
         if self.inbox().closing {
-            return Err(self.closed("continue operation"));
+            return Err(self.closed_error("continue operation"));
         }
         Ok(())
     }
 
-    pub(crate) fn closed(&self, operation: &'static str) -> ShelfError {
+    pub(crate) fn closed_error(&self, operation: &'static str) -> ShelfError {
         ShelfError::new(&self.label, ErrorClass::Closed, operation, "the shelf is closed")
     }
 
@@ -193,10 +193,10 @@ impl Core {
         let mut inbox = self.inbox();
         // `fail` sets the failure before it drains the queue. Anything queued after that would never be completed.
         if let Err(error) = self.check() {
-            return Err((queued.done, error));
+            return Err((queued.completion, error));
         }
         if inbox.closing {
-            return Err((queued.done, self.closed("queue write")));
+            return Err((queued.completion, self.closed_error("queue write")));
         }
         if inbox.queue.bytes() > QUEUE_BYTES_MAX {
             let error = ShelfError::new(
@@ -205,14 +205,14 @@ impl Core {
                 "queue write",
                 "the write queue is full",
             );
-            return Err((queued.done, error));
+            return Err((queued.completion, error));
         }
-        let waiting = QueueItem {
+        let item = QueueItem {
             bytes: queued.op.bytes(),
-            urgent: queued.op.is_vote(),
+            is_urgent: queued.op.is_vote(),
             op: queued,
         };
-        inbox.queue.push(waiting.op.replica.id, waiting);
+        inbox.queue.push(item.op.replica.id, item);
         self.changed.notify_all();
         Ok(())
     }
@@ -235,7 +235,7 @@ impl Core {
 
     /// In a simulation, writes the queued operations. Otherwise does nothing, because the committer's thread writes them.
     pub(crate) fn write_inline(&self) {
-        let Some(pending) = &self.inline else { return };
+        let Some(pending) = &self.simulated_batches else { return };
         while let Some(written) = self.write_from_queue() {
             pending.lock().push(written);
         }
@@ -243,15 +243,21 @@ impl Core {
 
     /// In a simulation, syncs the written batches and completes their callbacks. Returns whether any callback was waiting.
     pub(crate) fn pump(&self) -> bool {
-        let Some(pending) = &self.inline else { return false };
+        let Some(pending) = &self.simulated_batches else {
+            return false;
+        };
         let written = std::mem::take(&mut *pending.lock());
-        if written.iter().all(|one| one.done.is_empty()) {
+        if written.iter().all(|batch| batch.completions.is_empty()) {
             return false;
         }
         let sequence = written.last().map_or(0, |last| last.sequence);
-        let bytes = written.iter().map(|one| one.bytes).sum();
-        let done = written.into_iter().flat_map(|one| one.done).collect();
-        self.sync_and_complete(WrittenBatch { done, sequence, bytes });
+        let bytes = written.iter().map(|batch| batch.bytes).sum();
+        let done = written.into_iter().flat_map(|batch| batch.completions).collect();
+        self.sync_and_complete(WrittenBatch {
+            completions: done,
+            sequence,
+            bytes,
+        });
         true
     }
 
@@ -290,12 +296,17 @@ impl Core {
             return None;
         }
         let outcome = self.write_batches(&queued);
-        let done = queued.iter_mut().filter_map(|one| one.done.take()).collect();
+        let done = queued
+            .iter_mut()
+            .filter_map(|queued_op| queued_op.completion.take())
+            .collect();
         match outcome {
             Ok(bytes) => {
-                queued.iter().for_each(|one| one.replica.mark_written(one.number));
+                queued
+                    .iter()
+                    .for_each(|queued_op| queued_op.replica.mark_written(queued_op.number));
                 Some(WrittenBatch {
-                    done,
+                    completions: done,
                     sequence: self.sequence(),
                     bytes,
                 })
@@ -314,16 +325,16 @@ impl Core {
         let engine = self.engine()?;
         let mut batch = Batch::new();
         let mut bytes = 0;
-        for one in queued {
-            let Op::Install { generation, .. } = one.op else {
-                encode::encode(self, &one.replica, &one.op, &mut batch)?;
+        for queued_op in queued {
+            let Op::Install { generation, .. } = queued_op.op else {
+                encode::encode(self, &queued_op.replica, &queued_op.op, &mut batch)?;
                 continue;
             };
             bytes += self.write_numbered(engine.as_ref(), std::mem::take(&mut batch))?;
-            encode::encode(self, &one.replica, &one.op, &mut batch)?;
-            one.replica.mark_installing();
+            encode::encode(self, &queued_op.replica, &queued_op.op, &mut batch)?;
+            queued_op.replica.mark_installing();
             bytes += self.write_numbered(engine.as_ref(), std::mem::take(&mut batch))?;
-            one.replica.mark_installed(generation);
+            queued_op.replica.mark_installed(generation);
         }
         Ok(bytes + self.write_numbered(engine.as_ref(), batch)?)
     }
@@ -338,7 +349,7 @@ impl Core {
     }
 
     fn write_next(&self, engine: &dyn Engine, mut batch: Batch) -> Result<usize, ShelfError> {
-        let _guard = self.numbering.lock();
+        let _guard = self.numbering_lock.lock();
         let sequence = self.sequence() + 1;
         let key = key::sequence();
         let sealed = record::seal(&key, &sequence.to_be_bytes());
@@ -350,7 +361,7 @@ impl Core {
 
     /// Syncs a written batch if any callback waits for it, and completes the callbacks.
     fn sync_and_complete(&self, written: WrittenBatch) {
-        if written.done.is_empty() {
+        if written.completions.is_empty() {
             return;
         }
         let started = Instant::now();
@@ -358,19 +369,19 @@ impl Core {
             Ok(()) => {
                 self.acknowledged.fetch_max(written.sequence, Ordering::AcqRel);
                 self.record_sync_metrics(started.elapsed(), written.bytes);
-                complete(written.done, &Ok(()));
+                complete(written.completions, &Ok(()));
             }
             Err(error) => {
                 let error = self.fail(error);
-                complete(written.done, &Err(error));
+                complete(written.completions, &Err(error));
             }
         }
     }
 
-    fn record_sync_metrics(&self, sync: Duration, bytes: usize) {
+    fn record_sync_metrics(&self, sync_duration: Duration, bytes: usize) {
         let shelf = self.label.name.to_string();
         metrics::counter!("shelf_syncs_total", "shelf" => shelf.clone()).increment(1);
-        metrics::histogram!("shelf_sync_seconds", "shelf" => shelf.clone()).record(sync.as_secs_f64());
+        metrics::histogram!("shelf_sync_seconds", "shelf" => shelf.clone()).record(sync_duration.as_secs_f64());
         #[expect(clippy::cast_precision_loss, reason = "a size in a histogram")]
         metrics::histogram!("shelf_batch_bytes", "shelf" => shelf).record(bytes as f64);
     }
@@ -386,7 +397,10 @@ impl Core {
         let error = self.failure.get().cloned().unwrap_or(error);
         let mut waiting = self.inbox().queue.take(usize::MAX);
         self.changed.notify_all();
-        let done = waiting.iter_mut().filter_map(|one| one.done.take()).collect();
+        let done = waiting
+            .iter_mut()
+            .filter_map(|queued_op| queued_op.completion.take())
+            .collect();
         complete(done, &Err(error.clone()));
         self.drop_unsynced(&error);
         let replicas: Vec<_> = self.replicas.lock().values().cloned().collect();
@@ -406,7 +420,7 @@ impl Core {
 
     /// Sleeps before a read is retried. Does nothing in a simulation, whose clock would not advance.
     pub(crate) fn pause(&self, pause: Duration) {
-        if self.inline.is_none() {
+        if self.simulated_batches.is_none() {
             std::thread::sleep(pause);
         }
     }
@@ -431,10 +445,10 @@ impl Core {
 
     /// In a simulation: fails the callbacks of batches that will never be synced.
     fn drop_unsynced(&self, error: &ShelfError) {
-        if let Some(pending) = &self.inline {
+        if let Some(pending) = &self.simulated_batches {
             let written = std::mem::take(&mut *pending.lock());
             complete(
-                written.into_iter().flat_map(|one| one.done).collect(),
+                written.into_iter().flat_map(|batch| batch.completions).collect(),
                 &Err(error.clone()),
             );
         }
@@ -448,7 +462,7 @@ impl Core {
 
     /// Whether the committer's thread has ended by `deadline`.
     pub(crate) fn wait_ended(&self, deadline: Instant) -> bool {
-        if self.inline.is_some() {
+        if self.simulated_batches.is_some() {
             return true;
         }
         let mut inbox = self.inbox();
@@ -461,8 +475,8 @@ impl Core {
     }
 }
 
-fn complete(done: Vec<Completion>, result: &Result<(), ShelfError>) {
-    for one in done {
-        one(result.clone());
+fn complete(completions: Vec<Completion>, result: &Result<(), ShelfError>) {
+    for completion in completions {
+        completion(result.clone());
     }
 }

@@ -72,7 +72,7 @@ pub(crate) fn list_twice(dir: &Path) -> io::Result<Vec<String>> {
 }
 
 /// Whether creating a hard or symbolic link failed because the file system does not support links.
-pub(crate) fn has_no_links(error: &io::Error) -> bool {
+pub(crate) fn is_link_unsupported(error: &io::Error) -> bool {
     let errno = error.raw_os_error().map(Errno::from_raw);
     matches!(
         errno,

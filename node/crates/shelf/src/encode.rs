@@ -58,17 +58,23 @@ impl Op {
 
 /// Adds the rows of one operation to `batch`.
 pub(crate) fn encode(core: &Core, replica: &Replica, op: &Op, batch: &mut Batch) -> Result<(), ShelfError> {
-    let lasting = Prefix::new(replica.id, PERMANENT_GENERATION);
-    let installed = Prefix::new(replica.id, replica.generation());
+    let permanent_prefix = Prefix::new(replica.id, PERMANENT_GENERATION);
+    let state_prefix = Prefix::new(replica.id, replica.generation());
     match op {
         Op::Append(entries) => entries
             .iter()
-            .for_each(|entry| append(lasting, installed, entry, batch)),
-        Op::Truncate(after) => truncate(lasting, installed, *after, batch),
-        Op::Purge { upto, marker } => purge(core.engine()?.as_ref(), lasting, installed, (*upto, marker), batch)?,
+            .for_each(|entry| append(permanent_prefix, state_prefix, entry, batch)),
+        Op::Truncate(after) => truncate(permanent_prefix, state_prefix, *after, batch),
+        Op::Purge { upto, marker } => purge(
+            core.engine()?.as_ref(),
+            permanent_prefix,
+            state_prefix,
+            (*upto, marker),
+            batch,
+        )?,
         Op::Vote(vote) => {
             for (column, key) in [
-                (Column::Vote, lasting.vote()),
+                (Column::Vote, permanent_prefix.vote()),
                 (Column::Shelf, key::vote_copy(replica.id)),
             ] {
                 let value = record::seal(&key, vote);
@@ -80,8 +86,8 @@ pub(crate) fn encode(core: &Core, replica: &Replica, op: &Op, batch: &mut Batch)
     Ok(())
 }
 
-fn append(lasting: Prefix, installed: Prefix, entry: &LogEntry, batch: &mut Batch) {
-    let key = lasting.entry(entry.index);
+fn append(permanent_prefix: Prefix, state_prefix: Prefix, entry: &LogEntry, batch: &mut Batch) {
+    let key = permanent_prefix.entry(entry.index);
     let record = EntryRecord {
         head: &entry.head,
         blob_len: entry.blob_len,
@@ -89,40 +95,44 @@ fn append(lasting: Prefix, installed: Prefix, entry: &LogEntry, batch: &mut Batc
     let value = record::seal_record(&key, &record);
     batch.put(Column::Log, key, value);
     if let Some(blob) = &entry.blob {
-        batch.put(Column::Blob, installed.blob(entry.index), blob.clone());
+        batch.put(Column::Blob, state_prefix.blob(entry.index), blob.clone());
     }
 }
 
-fn truncate(lasting: Prefix, installed: Prefix, after: Option<LogIndex>, batch: &mut Batch) {
+fn truncate(permanent_prefix: Prefix, state_prefix: Prefix, after: Option<LogIndex>, batch: &mut Batch) {
     let Some(first) = after.map_or(Some(0), |after| after.0.checked_add(1)) else {
         return;
     };
-    batch.delete_range(Column::Log, lasting.entry(LogIndex(first)), lasting.entries_end());
-    batch.delete_range(Column::Blob, installed.blob(LogIndex(first)), installed.end());
+    batch.delete_range(
+        Column::Log,
+        permanent_prefix.entry(LogIndex(first)),
+        permanent_prefix.entries_end(),
+    );
+    batch.delete_range(Column::Blob, state_prefix.blob(LogIndex(first)), state_prefix.end());
 }
 
 fn purge(
     engine: &dyn Engine,
-    lasting: Prefix,
-    installed: Prefix,
+    permanent_prefix: Prefix,
+    state_prefix: Prefix,
     (upto, marker): (LogIndex, &Bytes),
     batch: &mut Batch,
 ) -> Result<(), ShelfError> {
-    let marker_key = lasting.marker();
+    let marker_key = permanent_prefix.marker();
     let record = MarkerRecord {
         upto: upto.0,
         marker: marker.to_vec(),
     };
     let value = record::seal_record(&marker_key, &record);
     batch.put(Column::Log, marker_key, value);
-    let past = upto
-        .0
-        .checked_add(1)
-        .map_or_else(|| lasting.entries_end(), |past| lasting.entry(LogIndex(past)));
-    batch.delete_range(Column::Log, lasting.entry(LogIndex(0)), past);
+    let end = upto.0.checked_add(1).map_or_else(
+        || permanent_prefix.entries_end(),
+        |end| permanent_prefix.entry(LogIndex(end)),
+    );
+    batch.delete_range(Column::Log, permanent_prefix.entry(LogIndex(0)), end);
 
     // Blobs beyond the limit stay listed as freed, and the next purge deletes them.
-    let range = installed.freed_through(upto);
+    let range = state_prefix.freed_through(upto);
     let mut freed = Vec::new();
     engine.snapshot()?.scan(Column::Log, &range, &mut |key, _| {
         freed.push(key.to_vec());
@@ -134,7 +144,7 @@ fn purge(
     })?;
     for record_key in freed {
         if let Some(blob) = key::last_index(&record_key) {
-            batch.delete(Column::Blob, installed.blob(blob));
+            batch.delete(Column::Blob, state_prefix.blob(blob));
         }
         batch.delete(Column::Log, record_key);
     }

@@ -346,7 +346,7 @@ mod tests {
     }
 
     #[test]
-    fn empty_ranges_add_no_step() {
+    fn empty_ranges_add_no_operation() {
         let mut batch = Batch::new();
         batch.delete_range(Column::Log, b"b".to_vec(), b"b".to_vec());
         assert!(batch.is_empty());

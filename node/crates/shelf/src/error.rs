@@ -118,7 +118,7 @@ impl ErrorClass {
 
     /// RocksDB passes on only `strerror` texts, so this looks up the error number by its text.
     fn from_message(message: &str) -> Self {
-        const KNOWN: [Errno; 24] = [
+        const KNOWN_ERRNOS: [Errno; 24] = [
             Errno::ENOSPC,
             Errno::EDQUOT,
             Errno::EACCES,
@@ -147,7 +147,7 @@ impl ErrorClass {
         if message.contains("LOCK") && message.contains("lock ") {
             return Self::Refused;
         }
-        KNOWN
+        KNOWN_ERRNOS
             .into_iter()
             .find(|errno| message.contains(&errno_text(*errno)))
             .map_or(Self::Medium, Self::from_errno)
@@ -232,8 +232,8 @@ impl ShelfError {
     /// The database file that the error text names, if any.
     #[must_use]
     pub fn file(&self) -> Option<&str> {
-        let mut words = self.detail.split([' ', '/', ':', ',']);
-        words.find(|word| {
+        let mut tokens = self.detail.split([' ', '/', ':', ',']);
+        tokens.find(|word| {
             let is_numbered = |kind| {
                 word.strip_suffix(kind)
                     .is_some_and(|number| number.parse::<u64>().is_ok())
@@ -326,7 +326,7 @@ mod tests {
     }
 
     #[test]
-    fn text_says_what_failed_and_where() {
+    fn message_names_the_operation_and_the_shelf() {
         let label = ShelfLabel::new("sun0", 3);
         let error = ShelfError::io(
             &label,

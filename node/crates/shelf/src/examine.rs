@@ -20,7 +20,7 @@ use crate::database_files::{self, CURRENT, Kind};
 use crate::disk_bytes;
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::identity::{self, DATABASE};
-use crate::limits::{PROBE_BYTES, REREAD_PAUSE, REREADS_MAX};
+use crate::limits::{PROBE_BYTES, REREAD_DELAY, REREADS_MAX};
 use crate::open::ShelfConfig;
 use crate::open_rollback;
 use crate::renew;
@@ -77,7 +77,7 @@ impl Examination {
     }
 
     /// The first step that failed with this class.
-    pub(crate) fn first_of(&self, class: ErrorClass) -> Option<&Finding> {
+    pub(crate) fn first_failure_of_class(&self, class: ErrorClass) -> Option<&Finding> {
         self.findings.iter().find(|finding| finding.class() == Some(class))
     }
 
@@ -153,17 +153,17 @@ impl From<ShelfError> for StepError {
 pub fn examine(config: &ShelfConfig) -> Examination {
     let first = examine_once(config);
     for attempt in 0..REREADS_MAX {
-        if first.first_of(ErrorClass::Medium).is_none() || first.all_failed() {
+        if first.first_failure_of_class(ErrorClass::Medium).is_none() || first.all_failed() {
             break;
         }
-        thread::sleep(REREAD_PAUSE * 5_u32.pow(attempt));
-        let mut other = examine_once(config);
-        if !other.failed_steps().eq(first.failed_steps()) {
-            other.record(
+        thread::sleep(REREAD_DELAY * 5_u32.pow(attempt));
+        let mut repeated = examine_once(config);
+        if !repeated.failed_steps().eq(first.failed_steps()) {
+            repeated.record(
                 "look again",
                 Err(StepError::link("the errors differ between examinations")),
             );
-            return other;
+            return repeated;
         }
     }
     first
@@ -181,7 +181,7 @@ fn examine_once(config: &ShelfConfig) -> Examination {
 fn read_twice(config: &ShelfConfig) -> Examination {
     let mut examination = check_metadata(config);
     let database = database_dir(&config.dir);
-    for name in logs(&database) {
+    for name in list_logs(&database) {
         examination.record(
             format!("read {DATABASE}/{name} twice"),
             check_reads_agree(&database.join(name)),
@@ -209,7 +209,7 @@ pub fn probe(config: &ShelfConfig, is_open: bool) -> Examination {
 
 /// The database directory that the next open uses. The directory has a different name after an interrupted open or renewal.
 fn database_dir(shelf: &Path) -> PathBuf {
-    let names = [open_rollback::BEFORE, DATABASE, renew::NEW];
+    let names = [open_rollback::ROLLBACK_DIR, DATABASE, renew::NEW_DATABASE];
     let existing = names
         .map(|name| shelf.join(name))
         .into_iter()
@@ -250,8 +250,8 @@ fn check_identity(config: &ShelfConfig) -> Result<(), StepError> {
 
 /// Like [`check_metadata`], but returns the first problem as an error.
 pub(crate) fn require_intact_metadata(config: &ShelfConfig) -> Result<(), ShelfError> {
-    let found = check_metadata(config);
-    let failure = found
+    let examination = check_metadata(config);
+    let failure = examination
         .findings
         .iter()
         .find_map(|finding| Some((finding, finding.class()?)));
@@ -262,14 +262,14 @@ pub(crate) fn require_intact_metadata(config: &ShelfConfig) -> Result<(), ShelfE
 
 /// Lists a directory twice. Both listings must agree and include CURRENT.
 fn check_listing(database: &Path) -> Result<Vec<String>, StepError> {
-    let first = database_files::list_twice(database)?;
-    if !first.iter().any(|name| name == CURRENT) {
+    let names = database_files::list_twice(database)?;
+    if !names.iter().any(|name| name == CURRENT) {
         return Err(StepError::link(format!(
             "the listing has {} files, but no {CURRENT}",
-            first.len()
+            names.len()
         )));
     }
-    Ok(first)
+    Ok(names)
 }
 
 /// Checks that the manifest that CURRENT names is listed, and that two reads of it agree.
@@ -291,7 +291,7 @@ fn check_manifest(database: &Path, names: &[String]) -> Result<(), StepError> {
 }
 
 /// The write-ahead logs that appear in the listing of a database.
-fn logs(database: &Path) -> Vec<String> {
+fn list_logs(database: &Path) -> Vec<String> {
     let mut names = database_files::list(database).unwrap_or_default();
     names.retain(|name| Kind::Log.number(name).is_some());
     names
@@ -314,9 +314,9 @@ fn check_write_read_back(dir: &Path, file: &str) -> Result<(), StepError> {
     let seed = now.unwrap_or_default().as_nanos().to_le_bytes();
     blake3::Hasher::new().update(&seed).finalize_xof().fill(&mut written);
     crashsafe::write_file(dir, file, &written)?;
-    let (read, _) = disk_bytes::digest(&dir.join(file))?;
+    let (read_hash, _) = disk_bytes::digest(&dir.join(file))?;
     crashsafe::remove_file(dir, file)?;
-    if read == blake3::hash(&written) {
+    if read_hash == blake3::hash(&written) {
         Ok(())
     } else {
         Err(StepError::link("the bytes read back differ from those written"))

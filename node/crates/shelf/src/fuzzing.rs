@@ -72,8 +72,8 @@ fn check_piece(record: &Bytes) {
     let Ok((summary, plain)) = read else { return };
     assert_eq!(summary, piece::summary(record).expect("the piece was decoded"));
     assert_eq!(plain.len(), summary.plain_len as usize);
-    let again = piece::encode(&plain, summary.place).expect("a decoded piece fits the size limit");
-    assert_eq!(again.summary, summary);
+    let reencoded = piece::encode(&plain, summary.position).expect("a decoded piece fits the size limit");
+    assert_eq!(reencoded.summary, summary);
 }
 
 /// A sealed value unseals only under its own key, and to the original bytes.

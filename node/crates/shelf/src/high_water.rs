@@ -26,19 +26,19 @@ use crate::disk_bytes;
 use crate::error::ShelfLabel;
 use crate::identity;
 use crate::level;
-use crate::limits::{FIRST_MARK_WAIT, HIGH_WATER_INTERVAL, MARK_READ_WAIT};
+use crate::limits::{FIRST_MARK_TIMEOUT, HIGH_WATER_INTERVAL, MARK_READ_TIMEOUT};
 
 const VERSION: u8 = 1;
 const SLOT_BYTES: usize = 64;
 /// Slots lie in different sectors and pages, so that one torn write cannot destroy both.
 const SLOT_STRIDE: u64 = 4_096;
 const CHECKED_BYTES: usize = 33;
-const FOLDER: &str = "marks";
+const MARKS_DIR: &str = "marks";
 
 /// The path of a shelf's mark file in one location.
-fn mark_path(place: &Path, shelf: ShelfId) -> PathBuf {
+fn mark_path(location: &Path, shelf: ShelfId) -> PathBuf {
     let name: String = shelf.0.iter().map(|byte| format!("{byte:02x}")).collect();
-    place.join(FOLDER).join(name)
+    location.join(MARKS_DIR).join(name)
 }
 
 fn encode_slot(shelf: ShelfId, counter: u64, sequence: u64) -> Vec<u8> {
@@ -54,20 +54,20 @@ fn encode_slot(shelf: ShelfId, counter: u64, sequence: u64) -> Vec<u8> {
 
 /// Returns (counter, batch number) of a slot, if it is intact.
 pub(crate) fn decode_slot(slot: &[u8], shelf: ShelfId) -> Option<(u64, u64)> {
-    let (checked, mut rest) = slot.split_at_checked(CHECKED_BYTES)?;
-    if rest.len() < 4 || crc32c::crc32c(checked) != rest.get_u32_le() {
+    let (checked, mut checksum_bytes) = slot.split_at_checked(CHECKED_BYTES)?;
+    if checksum_bytes.len() < 4 || crc32c::crc32c(checked) != checksum_bytes.get_u32_le() {
         return None;
     }
     let (head, mut numbers) = checked.split_at_checked(17)?;
-    let ours = head.first() == Some(&VERSION) && head.get(1..) == Some(shelf.0.as_slice());
-    ours.then(|| (numbers.get_u64_le(), numbers.get_u64_le()))
+    let is_for_shelf = head.first() == Some(&VERSION) && head.get(1..) == Some(shelf.0.as_slice());
+    is_for_shelf.then(|| (numbers.get_u64_le(), numbers.get_u64_le()))
 }
 
 fn read_slots(file: &File, shelf: ShelfId) -> io::Result<[Option<(u64, u64)>; 2]> {
     let mut slots = [None; 2];
-    for (slot, at) in slots.iter_mut().zip([0, SLOT_STRIDE]) {
+    for (slot, offset) in slots.iter_mut().zip([0, SLOT_STRIDE]) {
         let mut bytes = [0; SLOT_BYTES];
-        match file.read_exact_at(&mut bytes, at) {
+        match file.read_exact_at(&mut bytes, offset) {
             Ok(()) => *slot = decode_slot(&bytes, shelf),
             Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {}
             Err(error) => return Err(error),
@@ -89,16 +89,16 @@ pub(crate) struct MarkLocation {
 /// Returns the highest mark of `shelf` in any of `locations`. A location that times out is skipped, so that a hung sibling shelf
 /// does not keep this shelf closed. The timeout is longer while no mark is found, since the shelf's data would be distrusted
 /// without a mark.
-pub(crate) fn highest_mark(label: &ShelfLabel, shelf: ShelfId, places: Vec<MarkLocation>) -> Option<u64> {
+pub(crate) fn highest_mark(label: &ShelfLabel, shelf: ShelfId, locations: Vec<MarkLocation>) -> Option<u64> {
     let (sender, receiver) = mpsc::channel();
-    for place in places {
+    for location in locations {
         let (sender, label) = (sender.clone(), label.clone());
         let thread = std::thread::Builder::new().name(format!("{}-marks", label.name));
         let read = move || {
             // Read twice, since a misread slot looks like a torn slot.
             for _ in 0..2 {
                 // The receiver is gone after the timeout.
-                let _ = sender.send(read_mark(&label, shelf, &place.dir));
+                let _ = sender.send(read_mark(&label, shelf, &location.dir));
             }
         };
         if let Err(error) = thread.spawn(read) {
@@ -109,21 +109,21 @@ pub(crate) fn highest_mark(label: &ShelfLabel, shelf: ShelfId, places: Vec<MarkL
     let began = Instant::now();
     let mut highest = None;
     loop {
-        let wait = if highest.is_some() {
-            MARK_READ_WAIT
+        let timeout = if highest.is_some() {
+            MARK_READ_TIMEOUT
         } else {
-            FIRST_MARK_WAIT
+            FIRST_MARK_TIMEOUT
         };
         // Returns an error once all threads have answered or the timeout has expired.
-        match receiver.recv_timeout(wait.saturating_sub(began.elapsed())) {
+        match receiver.recv_timeout(timeout.saturating_sub(began.elapsed())) {
             Ok(mark) => highest = highest.max(mark),
             Err(_) => return highest,
         }
     }
 }
 
-fn read_mark(label: &ShelfLabel, shelf: ShelfId, place: &Path) -> Option<u64> {
-    let path = mark_path(place, shelf);
+fn read_mark(label: &ShelfLabel, shelf: ShelfId, location: &Path) -> Option<u64> {
+    let path = mark_path(location, shelf);
     let began = Instant::now();
     loop {
         let from_disk = |file: File| disk_bytes::evict_from_cache(&file).and_then(|()| read_slots(&file, shelf));
@@ -134,10 +134,10 @@ fn read_mark(label: &ShelfLabel, shelf: ShelfId, place: &Path) -> Option<u64> {
                 tracing::warn!(shelf = %label.name, path = %path.display(), %error, "failed to read a high-water mark");
             }
         }
-        if began.elapsed() >= FIRST_MARK_WAIT {
+        if began.elapsed() >= FIRST_MARK_TIMEOUT {
             return None;
         }
-        std::thread::sleep(MARK_READ_WAIT);
+        std::thread::sleep(MARK_READ_TIMEOUT);
     }
 }
 
@@ -149,19 +149,19 @@ struct MarkFile {
 }
 
 impl MarkFile {
-    fn open(place: &MarkLocation, shelf: ShelfId) -> io::Result<Self> {
-        if let Some(max_level) = place.max_shelf_level {
-            let refused = |why| Err(io::Error::new(io::ErrorKind::NotFound, why));
-            if !identity::exists(&place.dir) {
+    fn open(location: &MarkLocation, shelf: ShelfId) -> io::Result<Self> {
+        if let Some(max_level) = location.max_shelf_level {
+            let refused = |reason| Err(io::Error::new(io::ErrorKind::NotFound, reason));
+            if !identity::exists(&location.dir) {
                 return refused("the directory is not a shelf");
             }
-            if level::is_newer(&place.dir, max_level) {
+            if level::is_newer(&location.dir, max_level) {
                 return refused("only a newer release may write to this shelf");
             }
         }
-        let path = mark_path(&place.dir, shelf);
+        let path = mark_path(&location.dir, shelf);
         let file = match OpenOptions::new().read(true).write(true).open(&path) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Self::create(place, &path)?,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Self::create(location, &path)?,
             opened => opened?,
         };
         let slots = read_slots(&file, shelf)?;
@@ -174,8 +174,8 @@ impl MarkFile {
         Ok(Self { file, shelf, counter })
     }
 
-    fn create(place: &MarkLocation, path: &Path) -> io::Result<File> {
-        let folder = place.dir.join(FOLDER);
+    fn create(location: &MarkLocation, path: &Path) -> io::Result<File> {
+        let folder = location.dir.join(MARKS_DIR);
         match fs::create_dir(&folder) {
             Err(error) if error.kind() != io::ErrorKind::AlreadyExists => return Err(error),
             _ => {}
@@ -187,7 +187,7 @@ impl MarkFile {
             .truncate(false)
             .open(path)?;
         crashsafe::sync_dir(&folder)?;
-        crashsafe::sync_dir(&place.dir)?;
+        crashsafe::sync_dir(&location.dir)?;
         Ok(file)
     }
 
@@ -216,16 +216,16 @@ impl HighWater {
     pub(crate) fn start(
         label: &ShelfLabel,
         shelf: ShelfId,
-        places: Vec<MarkLocation>,
+        locations: Vec<MarkLocation>,
         acknowledged: &Arc<AtomicU64>,
     ) -> Self {
         let stop = Arc::new(StopSignal::default());
-        for place in places {
+        for place in locations {
             let (label, acknowledged, stop) = (label.clone(), acknowledged.clone(), stop.clone());
             let thread = std::thread::Builder::new().name(format!("{}-mark", label.name));
             let writer = MarkWriter {
                 label,
-                place,
+                location: place,
                 acknowledged,
                 stop,
             };
@@ -246,21 +246,21 @@ impl Drop for HighWater {
 
 struct MarkWriter {
     label: ShelfLabel,
-    place: MarkLocation,
+    location: MarkLocation,
     acknowledged: Arc<AtomicU64>,
     stop: Arc<StopSignal>,
 }
 
 impl MarkWriter {
     fn run(&self, shelf: ShelfId) {
-        let mut written = None;
+        let mut written_mark = None;
         let mut failing = false;
         loop {
             let latest = self.acknowledged.load(Ordering::Acquire);
-            if written != Some(latest) {
+            if written_mark != Some(latest) {
                 // This write may hang on a dead disk, which is why each location has its own thread.
-                match MarkFile::open(&self.place, shelf).and_then(|mut file| file.write(latest)) {
-                    Ok(()) => (written, failing) = (Some(latest), false),
+                match MarkFile::open(&self.location, shelf).and_then(|mut file| file.write(latest)) {
+                    Ok(()) => (written_mark, failing) = (Some(latest), false),
                     Err(error) if !failing => {
                         failing = true;
                         self.warn(&error);
@@ -283,7 +283,7 @@ impl MarkWriter {
     }
 
     fn warn(&self, error: &io::Error) {
-        let (shelf, place) = (&self.label.name, self.place.dir.display());
+        let (shelf, place) = (&self.label.name, self.location.dir.display());
         tracing::warn!(%shelf, %place, %error, "failed to write a high-water mark");
         metrics::counter!("shelf_mark_failures_total", "shelf" => shelf.to_string()).increment(1);
     }
@@ -301,7 +301,7 @@ mod tests {
         ShelfLabel::new("s", 1)
     }
 
-    fn place(dir: &tempfile::TempDir) -> MarkLocation {
+    fn mark_location(dir: &tempfile::TempDir) -> MarkLocation {
         MarkLocation {
             dir: dir.path().to_path_buf(),
             max_shelf_level: None,
@@ -311,18 +311,20 @@ mod tests {
     #[test]
     fn torn_slot_falls_back_to_the_previous_mark() {
         let dir = tempfile::tempdir().expect("temporary directory");
-        let found = || highest_mark(&label(), SHELF, vec![place(&dir)]);
-        assert_eq!(found(), None);
-        let mut file = MarkFile::open(&place(&dir), SHELF).expect("opens");
+        let read_highest = || highest_mark(&label(), SHELF, vec![mark_location(&dir)]);
+        assert_eq!(read_highest(), None);
+        let mut file = MarkFile::open(&mark_location(&dir), SHELF).expect("opens");
         file.write(10).expect("written");
         file.write(11).expect("written");
-        assert_eq!(found(), Some(11));
-        let newest = (file.counter % 2) * SLOT_STRIDE;
-        file.file.write_all_at(b"torn", newest + 20).expect("written");
-        assert_eq!(found(), Some(10));
-        let mut again = MarkFile::open(&place(&dir), SHELF).expect("opens");
-        again.write(12).expect("written");
-        assert_eq!(found(), Some(12));
+        assert_eq!(read_highest(), Some(11));
+        let newest_slot_offset = (file.counter % 2) * SLOT_STRIDE;
+        file.file
+            .write_all_at(b"torn", newest_slot_offset + 20)
+            .expect("written");
+        assert_eq!(read_highest(), Some(10));
+        let mut reopened = MarkFile::open(&mark_location(&dir), SHELF).expect("opens");
+        reopened.write(12).expect("written");
+        assert_eq!(read_highest(), Some(12));
     }
 
     #[test]
@@ -331,25 +333,29 @@ mod tests {
             tempfile::tempdir().expect("directory"),
             tempfile::tempdir().expect("directory"),
         );
-        MarkFile::open(&place(&one), SHELF)
+        MarkFile::open(&mark_location(&one), SHELF)
             .expect("opens")
             .write(5)
             .expect("written");
-        MarkFile::open(&place(&two), SHELF)
+        MarkFile::open(&mark_location(&two), SHELF)
             .expect("opens")
             .write(8)
             .expect("written");
-        let gone = MarkLocation {
+        let missing_location = MarkLocation {
             dir: one.path().join("gone"),
             max_shelf_level: None,
         };
         assert_eq!(
-            highest_mark(&label(), SHELF, vec![place(&one), place(&two), gone]),
+            highest_mark(
+                &label(),
+                SHELF,
+                vec![mark_location(&one), mark_location(&two), missing_location]
+            ),
             Some(8)
         );
         let other = ShelfId([8; 16]);
         fs::copy(mark_path(one.path(), SHELF), mark_path(one.path(), other)).expect("copied");
-        assert_eq!(highest_mark(&label(), other, vec![place(&one)]), None);
+        assert_eq!(highest_mark(&label(), other, vec![mark_location(&one)]), None);
     }
 
     #[test]
@@ -357,24 +363,24 @@ mod tests {
         let dir = tempfile::tempdir().expect("temporary directory");
         let bare = MarkLocation {
             max_shelf_level: Some(Level::MAX_SUPPORTED),
-            ..place(&dir)
+            ..mark_location(&dir)
         };
         assert!(MarkFile::open(&bare, SHELF).is_err());
         assert_eq!(fs::read_dir(dir.path()).expect("lists").count(), 0);
-        let gone = MarkLocation {
+        let missing_location = MarkLocation {
             dir: dir.path().join("gone"),
             max_shelf_level: None,
         };
-        assert!(MarkFile::open(&gone, SHELF).is_err());
+        assert!(MarkFile::open(&missing_location, SHELF).is_err());
         assert_eq!(fs::read_dir(dir.path()).expect("lists").count(), 0);
     }
 
     #[test]
-    fn nothing_is_written_on_a_shelf_that_only_a_newer_program_can_read() {
+    fn nothing_is_written_on_a_shelf_that_only_a_newer_release_can_read() {
         let dir = tempfile::tempdir().expect("temporary directory");
         let sibling = |up_to| MarkLocation {
             max_shelf_level: Some(up_to),
-            ..place(&dir)
+            ..mark_location(&dir)
         };
         let identity = identity::ShelfIdentity {
             cluster: ClusterId([1; 16]),
@@ -384,7 +390,7 @@ mod tests {
         identity::finish(&label(), dir.path(), &identity).expect("written");
         let mark = LevelMark {
             level: Level(2),
-            program: "0.3.0".to_owned(),
+            release: "0.3.0".to_owned(),
         };
         level::write(&label(), dir.path(), &mark).expect("written");
         let files = || fs::read_dir(dir.path()).expect("lists").count();
@@ -397,15 +403,15 @@ mod tests {
     #[test]
     fn unmounted_disk_is_released_and_gets_marks_after_remount() {
         let dir = tempfile::tempdir().expect("temporary directory");
-        let (at, away) = (dir.path().join("sibling"), dir.path().join("away"));
+        let (mount_point, unmounted_dir) = (dir.path().join("sibling"), dir.path().join("away"));
         let sibling = MarkLocation {
-            dir: at.clone(),
+            dir: mount_point.clone(),
             max_shelf_level: Some(Level::MAX_SUPPORTED),
         };
-        fs::create_dir(&at).expect("made");
-        fs::write(identity::path(&at), "").expect("written");
+        fs::create_dir(&mount_point).expect("made");
+        fs::write(identity::path(&mount_point), "").expect("written");
         let acknowledged = Arc::new(AtomicU64::new(3));
-        let carried = HighWater::start(&label(), SHELF, vec![sibling.clone()], &acknowledged);
+        let writers = HighWater::start(&label(), SHELF, vec![sibling.clone()], &acknowledged);
         let wait_for = |mark| {
             while highest_mark(&label(), SHELF, vec![sibling.clone()]) != Some(mark) {
                 std::thread::yield_now();
@@ -415,7 +421,7 @@ mod tests {
         let is_held = || {
             let open = fs::read_dir("/proc/self/fd").expect("lists");
             let mut open = open.filter_map(|file| fs::read_link(file.ok()?.path()).ok());
-            open.any(|file| file.starts_with(&at))
+            open.any(|file| file.starts_with(&mount_point))
         };
         let began = Instant::now();
         while is_held() {
@@ -426,29 +432,29 @@ mod tests {
         }
 
         // The sibling's mount point is empty, and must stay empty.
-        fs::rename(&at, &away).expect("moved");
-        fs::create_dir(&at).expect("made");
+        fs::rename(&mount_point, &unmounted_dir).expect("moved");
+        fs::create_dir(&mount_point).expect("made");
         acknowledged.store(4, Ordering::Release);
         std::thread::sleep(2 * HIGH_WATER_INTERVAL);
-        assert_eq!(fs::read_dir(&at).expect("lists").count(), 0);
-        fs::remove_dir(&at).expect("it is empty");
-        fs::rename(&away, &at).expect("moved");
+        assert_eq!(fs::read_dir(&mount_point).expect("lists").count(), 0);
+        fs::remove_dir(&mount_point).expect("it is empty");
+        fs::rename(&unmounted_dir, &mount_point).expect("moved");
         wait_for(4);
-        drop(carried);
+        drop(writers);
     }
 
     #[test]
     fn writer_thread_records_the_latest_batch_number() {
         let dir = tempfile::tempdir().expect("temporary directory");
         let acknowledged = Arc::new(AtomicU64::new(3));
-        let carried = HighWater::start(&label(), SHELF, vec![place(&dir)], &acknowledged);
-        while highest_mark(&label(), SHELF, vec![place(&dir)]) != Some(3) {
+        let writers = HighWater::start(&label(), SHELF, vec![mark_location(&dir)], &acknowledged);
+        while highest_mark(&label(), SHELF, vec![mark_location(&dir)]) != Some(3) {
             std::thread::yield_now();
         }
         acknowledged.store(9, Ordering::Release);
-        while highest_mark(&label(), SHELF, vec![place(&dir)]) != Some(9) {
+        while highest_mark(&label(), SHELF, vec![mark_location(&dir)]) != Some(9) {
             std::thread::yield_now();
         }
-        drop(carried);
+        drop(writers);
     }
 }

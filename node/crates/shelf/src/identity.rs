@@ -23,7 +23,7 @@ use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::record;
 
 const FILE: &str = "holdfast-shelf";
-const UNFINISHED: &str = "holdfast-shelf.new";
+const UNFINISHED_FILE: &str = "holdfast-shelf.new";
 /// The name of the database directory inside the shelf's directory.
 pub(crate) const DATABASE: &str = "db";
 
@@ -90,11 +90,11 @@ fn read_record(label: &ShelfLabel, dir: &Path) -> Result<IdentityRecord, ShelfEr
         _ => ShelfError::io(label, READ, dir.display(), &error),
     })?;
     let Some(bytes) = bytes else {
-        let shown = dir.display();
+        let dir_name = dir.display();
         return Err(refused(
             match fs::read_dir(dir).map(|mut names| names.next().is_none()) {
-                Ok(true) => format!("{shown} is empty: is its disk mounted?"),
-                _ => format!("{shown} has no file {FILE}, so it is not a shelf"),
+                Ok(true) => format!("{dir_name} is empty: is its disk mounted?"),
+                _ => format!("{dir_name} has no file {FILE}, so it is not a shelf"),
             },
         ));
     };
@@ -122,18 +122,18 @@ pub(crate) fn check(
     cluster: ClusterId,
     node: NodeId,
 ) -> Result<ShelfIdentity, ShelfError> {
-    let found = read(label, dir)?;
+    let identity = read(label, dir)?;
     let refused = |what| {
         let detail = format_args!("{} belongs to another {what}", dir.display());
         Err(ShelfError::new(label, ErrorClass::Refused, "check identity", detail))
     };
-    if found.cluster != cluster {
+    if identity.cluster != cluster {
         return refused("cluster");
     }
-    if found.node != node {
+    if identity.node != node {
         return refused("node");
     }
-    Ok(found)
+    Ok(identity)
 }
 
 /// An exclusive lock on a shelf, against this process and others. Dropping it unlocks.
@@ -171,19 +171,19 @@ fn lock_file(file: File) -> std::io::Result<Option<Flock<File>>> {
 /// Raises the identity of an opened shelf to the current format, so that older releases refuse the shelf. Extends the shelf's
 /// `lock` to the new file before that file is renamed into place.
 pub(crate) fn raise_format(label: &ShelfLabel, dir: &Path, lock: &mut ShelfLock) -> Result<(), ShelfError> {
-    let found = read_record(label, dir)?;
-    if found.format == FORMAT {
+    let stored = read_record(label, dir)?;
+    if stored.format == FORMAT {
         return Ok(());
     }
     let raised = IdentityRecord {
         format: FORMAT,
-        ..found
+        ..stored
     };
     let bytes = record::seal_twice(FILE.as_bytes(), &raised);
     let locked = crashsafe::write_file_held(dir, FILE, &bytes, lock_file);
     lock.files
         .extend(locked.map_err(|error| ShelfError::io(label, "raise format", dir.display(), &error))?);
-    tracing::info!(shelf = %label.name, from = found.format, to = FORMAT, "older releases cannot use this shelf any more");
+    tracing::info!(shelf = %label.name, from = stored.format, to = FORMAT, "older releases cannot use this shelf any more");
     Ok(())
 }
 
@@ -218,7 +218,7 @@ pub fn check_reservable(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError
 /// Whether `dir` is reserved for a shelf that is not created yet.
 #[must_use]
 pub fn is_reserved(dir: &Path) -> bool {
-    dir.join(UNFINISHED).is_file() && !exists(dir)
+    dir.join(UNFINISHED_FILE).is_file() && !exists(dir)
 }
 
 const INIT: &str = "init shelf";
@@ -236,7 +236,7 @@ pub(crate) fn begin(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
 
 fn mark_unfinished(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     check_empty(label, dir)?;
-    crashsafe::write_file(dir, UNFINISHED, b"").map_err(|error| ShelfError::io(label, INIT, dir.display(), &error))
+    crashsafe::write_file(dir, UNFINISHED_FILE, b"").map_err(|error| ShelfError::io(label, INIT, dir.display(), &error))
 }
 
 /// Checks that the directory is empty, except for leftovers of an unfinished `init` and `lost+found`, which every ext4 mount
@@ -248,14 +248,14 @@ fn check_empty(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
         names.push(entry.map_err(io)?.file_name());
     }
     let names: Vec<String> = names.iter().map(|name| name.to_string_lossy().into_owned()).collect();
-    let is_unfinished = names.iter().any(|name| name == UNFINISHED);
+    let is_unfinished = names.iter().any(|name| name == UNFINISHED_FILE);
     // Also accept the temporary files of these names.
-    let ours = |name: &&String| match name.strip_suffix(".tmp").unwrap_or(name) {
-        "lost+found" | UNFINISHED => true,
+    let is_allowed = |name: &&String| match name.strip_suffix(".tmp").unwrap_or(name) {
+        "lost+found" | UNFINISHED_FILE => true,
         DATABASE | clean_stop::FILE => is_unfinished,
         _ => false,
     };
-    if let Some(other) = names.iter().find(|name| !ours(name)) {
+    if let Some(other) = names.iter().find(|name| !is_allowed(name)) {
         let detail = format_args!("{} is not empty: it has {other}", dir.display());
         return Err(ShelfError::new(label, ErrorClass::Refused, INIT, detail));
     }
@@ -271,8 +271,8 @@ pub(crate) fn finish(label: &ShelfLabel, dir: &Path, identity: &ShelfIdentity) -
         shelf: identity.shelf.0,
     };
     let bytes = record::seal_twice(FILE.as_bytes(), &record);
-    crashsafe::write_file(dir, UNFINISHED, &bytes)
-        .and_then(|()| crashsafe::rename(dir, &dir.join(UNFINISHED), &dir.join(FILE)))
+    crashsafe::write_file(dir, UNFINISHED_FILE, &bytes)
+        .and_then(|()| crashsafe::rename(dir, &dir.join(UNFINISHED_FILE), &dir.join(FILE)))
         .map_err(|error| ShelfError::io(label, "init shelf", dir.display(), &error))
 }
 

@@ -128,7 +128,7 @@ impl ReplicaStore {
         let others = self.shelf.replicas()?.into_iter().rev();
         let others = others.filter(|other| other.group == self.group() && other.state != ReplicaState::Active);
         let snapshot = self.core.engine()?.snapshot()?;
-        let mut left = Vec::new();
+        let mut views = Vec::new();
         for other in others {
             let Some(row) = load::row(&self.core, other.id)? else {
                 continue;
@@ -141,10 +141,10 @@ impl ReplicaStore {
             });
             // Intact blobs may follow an unreadable one.
             if has_blobs || scanned.is_err() {
-                left.push(StateView::new(snapshot.clone(), prefix));
+                views.push(StateView::new(snapshot.clone(), prefix));
             }
         }
-        Ok(left)
+        Ok(views)
     }
 }
 
@@ -186,13 +186,13 @@ impl Staging<'_> {
     pub fn retain_blobs(
         &self,
         range: Range<LogIndex>,
-        mut wanted: impl FnMut(LogIndex, &[u8]) -> bool,
+        mut should_retain: impl FnMut(LogIndex, &[u8]) -> bool,
     ) -> Result<BTreeSet<LogIndex>, ShelfError> {
         let keys = KeyRange::new(self.prefix().blob(range.start), self.prefix().blob(range.end));
         let (mut retained, mut batch, mut next) = (BTreeSet::new(), Batch::new(), keys.from.clone());
         let engine = self.store.core.engine()?;
         let scanned = engine.scan_uncached(Column::Blob, &keys, &mut |key, record| {
-            match key::last_index(key).filter(|index| wanted(*index, record)) {
+            match key::last_index(key).filter(|index| should_retain(*index, record)) {
                 Some(index) => drop(retained.insert(index)),
                 None => batch.delete(Column::Blob, key),
             }

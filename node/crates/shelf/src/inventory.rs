@@ -46,12 +46,12 @@ impl Inventory {
     pub(crate) fn read(label: &ShelfLabel, dir: &Path) -> Result<Self, ShelfError> {
         let reader = Reader::list(label, dir)?;
         let manifest_number = reader.current()?;
-        let (manifest, copy) = reader.manifest(manifest_number)?;
+        let (manifest, manifest_copy) = reader.manifest(manifest_number)?;
         let (logs, last_logged) = reader.write_ahead_logs(manifest.oldest_log())?;
         let inventory = Self {
             files: reader.files,
             last_sequence: last_logged.max(manifest.last_sequence),
-            logs: std::iter::once(copy).chain(logs).collect(),
+            logs: std::iter::once(manifest_copy).chain(logs).collect(),
             manifest,
             manifest_number,
         };
@@ -62,12 +62,12 @@ impl Inventory {
     }
 
     /// Returns the number of the first of these files that is missing or has the wrong size, and a description.
-    pub(crate) fn find_incomplete(&self, kind: Kind, wanted: &Sizes) -> Option<(u64, String)> {
-        wanted.iter().find_map(|(number, size)| {
+    pub(crate) fn find_incomplete(&self, kind: Kind, expected_sizes: &Sizes) -> Option<(u64, String)> {
+        expected_sizes.iter().find_map(|(number, size)| {
             let name = kind.name(*number);
             match self.files.get(&name) {
-                Some(found) if found == size => None,
-                Some(found) => Some((*number, format!("{name} has {found} bytes instead of {size}"))),
+                Some(actual_size) if actual_size == size => None,
+                Some(actual_size) => Some((*number, format!("{name} has {actual_size} bytes instead of {size}"))),
                 None => Some((*number, format!("{name} is missing"))),
             }
         })
@@ -84,22 +84,22 @@ impl Inventory {
 
     /// Reports any missing bytes that were `recorded` as durable.
     pub(crate) fn find_missing_data(&self, recorded: &LogLengths) -> Option<MissingData> {
-        if recorded.database_id != self.manifest.database_id || recorded.manifest < self.manifest_number {
+        if recorded.database_id != self.manifest.database_id || recorded.manifest_number < self.manifest_number {
             return None;
         }
-        let manifest = Kind::Manifest.name(recorded.manifest);
-        if recorded.manifest > self.manifest_number {
+        let manifest = Kind::Manifest.name(recorded.manifest_number);
+        if recorded.manifest_number > self.manifest_number {
             return Some(MissingData::OlderState(format!("{CURRENT} is older than {manifest}")));
         }
-        let lacks = |name: String, durable: u64| {
+        let describe_shortfall = |name: String, durable: u64| {
             let log = self.logs.iter().find(|log| log.name == name);
             let intact = log.map_or(0, |log| log.bytes);
             (intact < durable).then(|| format!("{name} has {intact} intact bytes, and {durable} were synced"))
         };
-        let of_manifest = lacks(manifest, recorded.manifest_bytes).map(MissingData::Edits);
+        let manifest_loss = describe_shortfall(manifest, recorded.manifest_bytes).map(MissingData::Edits);
         let mut logs = recorded.logs.range(self.manifest.oldest_log()..);
-        let of_logs = logs.find_map(|(number, durable)| lacks(Kind::Log.name(*number), *durable));
-        of_manifest.or(of_logs.map(MissingData::OlderState))
+        let log_loss = logs.find_map(|(number, durable)| describe_shortfall(Kind::Log.name(*number), *durable));
+        manifest_loss.or(log_loss.map(MissingData::OlderState))
     }
 }
 
@@ -119,11 +119,11 @@ struct Reader<'r> {
 
 impl<'r> Reader<'r> {
     fn list(label: &'r ShelfLabel, dir: &'r Path) -> Result<Self, ShelfError> {
-        let failed = |path: &Path, error: io::Error| ShelfError::directory_io(label, CHECK, path, &error);
+        let to_error = |path: &Path, error: io::Error| ShelfError::directory_io(label, CHECK, path, &error);
         let mut files = BTreeMap::new();
-        for name in database_files::list_twice(dir).map_err(|error| failed(dir, error))? {
+        for name in database_files::list_twice(dir).map_err(|error| to_error(dir, error))? {
             let path = dir.join(&name);
-            let metadata = fs::symlink_metadata(&path).map_err(|error| failed(&path, error))?;
+            let metadata = fs::symlink_metadata(&path).map_err(|error| to_error(&path, error))?;
             // Skip symbolic links to memory that an interrupted open left: they now point to arbitrary files.
             if metadata.is_file() && name != "LOCK" && !name.starts_with("LOG") {
                 files.insert(name, metadata.len());
@@ -134,20 +134,21 @@ impl<'r> Reader<'r> {
 
     fn current(&self) -> Result<u64, ShelfError> {
         let bytes = self.read(CURRENT)?;
-        self.confirm(CURRENT, &bytes)?;
-        database_files::current_manifest(&bytes).ok_or_else(|| self.damage(format_args!("{CURRENT} names no manifest")))
+        self.verify_by_rereading(CURRENT, &bytes)?;
+        database_files::current_manifest(&bytes)
+            .ok_or_else(|| self.damage_error(format_args!("{CURRENT} names no manifest")))
     }
 
     fn manifest(&self, number: u64) -> Result<(Manifest, MemoryLog), ShelfError> {
         let mut manifest = Manifest::default();
-        let copy = self.log(Kind::Manifest.name(number), |record| match record {
+        let copy = self.read_log(Kind::Manifest.name(number), |record| match record {
             Record::Data(edit) => manifest.apply(edit),
             Record::Predecessor(_) => None,
         })?;
         if !manifest.is_complete() {
-            let (name, at) = (&copy.name, copy.bytes);
-            return Err(self.damage(format_args!(
-                "{name} lacks records that were synced, from offset {at} on"
+            let (name, offset) = (&copy.name, copy.bytes);
+            return Err(self.damage_error(format_args!(
+                "{name} lacks records that were synced, from offset {offset} on"
             )));
         }
         Ok((manifest, copy))
@@ -159,18 +160,18 @@ impl<'r> Reader<'r> {
         let mut numbers: Vec<_> = self.files.keys().filter_map(|name| Kind::Log.number(name)).collect();
         numbers.retain(|number| *number >= oldest);
         numbers.sort_unstable();
-        let (mut copies, mut last_change) = (Vec::new(), 0);
+        let (mut copies, mut last_sequence) = (Vec::new(), 0);
         let (mut previous, mut has_gap) = (None::<Predecessor>, false);
         for number in numbers {
             let (name, mut log) = (Kind::Log.name(number), WriteAheadLog::default());
-            let copy = self.log(name.clone(), |record| log.apply(record))?;
-            let needed = log.predecessor.filter(|named| named.number >= oldest);
-            let needed = needed.map(|named| Kind::Log.name(named.number));
+            let copy = self.read_log(name.clone(), |record| log.apply(record))?;
+            let needed = log.predecessor.filter(|predecessor| predecessor.number >= oldest);
+            let needed = needed.map(|predecessor| Kind::Log.name(predecessor.number));
             if let Some(missing) = needed.filter(|name| !self.files.contains_key(name)) {
-                return Err(self.damage(format_args!("{missing} is missing")));
+                return Err(self.damage_error(format_args!("{missing} is missing")));
             }
             has_gap |= previous.is_some_and(|previous| match log.predecessor {
-                Some(named) => named != previous,
+                Some(predecessor) => predecessor != previous,
                 None => self.files.get(&Kind::Log.name(previous.number)) != Some(&previous.bytes),
             });
             let bytes = copy.bytes;
@@ -178,68 +179,68 @@ impl<'r> Reader<'r> {
             if has_gap {
                 copies.push(self.in_memory(name, &[])?);
             } else {
-                last_change = last_change.max(log.last_sequence);
+                last_sequence = last_sequence.max(log.last_sequence);
                 copies.push(copy);
             }
         }
         if copies.is_empty() {
-            return Err(self.damage("the write-ahead log is missing"));
+            return Err(self.damage_error("the write-ahead log is missing"));
         }
-        Ok((copies, last_change))
+        Ok((copies, last_sequence))
     }
 
     /// Passes the records of a log to `apply`, and copies them to memory.
-    fn log(&self, name: String, mut apply: impl FnMut(Record<'_>) -> Option<()>) -> Result<MemoryLog, ShelfError> {
+    fn read_log(&self, name: String, mut apply: impl FnMut(Record<'_>) -> Option<()>) -> Result<MemoryLog, ShelfError> {
         let bytes = self.read(&name)?;
-        let mut is_understood = true;
-        let intact = log_records::scan(&bytes, |record| is_understood &= apply(record).is_some());
+        let mut is_parsed = true;
+        let intact = log_records::scan(&bytes, |record| is_parsed &= apply(record).is_some());
         if intact != Ok(bytes.len()) {
-            self.confirm(&name, &bytes)?;
+            self.verify_by_rereading(&name, &bytes)?;
         }
         match intact {
-            Ok(intact) if is_understood => self.in_memory(name, &bytes[..intact]),
-            Ok(_) => Err(self.damage(format_args!("{name} has a record that cannot be parsed"))),
-            Err(damage) => Err(self.damage(format_args!("{name} has {damage}"))),
+            Ok(intact) if is_parsed => self.in_memory(name, &bytes[..intact]),
+            Ok(_) => Err(self.damage_error(format_args!("{name} has a record that cannot be parsed"))),
+            Err(damage) => Err(self.damage_error(format_args!("{name} has {damage}"))),
         }
     }
 
     fn in_memory(&self, name: String, bytes: &[u8]) -> Result<MemoryLog, ShelfError> {
         // This is a problem of the machine, not of the disk.
-        let failed = |error| ShelfError::new(self.label, ErrorClass::Refused, "copy log to memory", error);
-        MemoryLog::new(name, bytes).map_err(failed)
+        let to_error = |error| ShelfError::new(self.label, ErrorClass::Refused, "copy log to memory", error);
+        MemoryLog::new(name, bytes).map_err(to_error)
     }
 
     fn read(&self, name: &str) -> Result<Vec<u8>, ShelfError> {
         let size = self.files.get(name);
-        let size = size.ok_or_else(|| self.damage(format_args!("{name} is missing")))?;
-        let bytes = fs::read(self.dir.join(name)).map_err(|error| self.unreadable(name, &error))?;
+        let size = size.ok_or_else(|| self.damage_error(format_args!("{name} is missing")))?;
+        let bytes = fs::read(self.dir.join(name)).map_err(|error| self.unreadable_error(name, &error))?;
         if bytes.len() as u64 != *size {
-            return Err(self.misread(name));
+            return Err(self.misread_error(name));
         }
         Ok(bytes)
     }
 
     /// Reads a file again, from the disk, and compares it with `bytes`.
-    fn confirm(&self, name: &str, bytes: &[u8]) -> Result<(), ShelfError> {
+    fn verify_by_rereading(&self, name: &str, bytes: &[u8]) -> Result<(), ShelfError> {
         let path = self.dir.join(name);
-        let again = crashsafe::sync_file(&path).and_then(|()| disk_bytes::digest(&path));
-        let (again, _) = again.map_err(|error| self.unreadable(name, &error))?;
-        if again != blake3::hash(bytes) {
-            return Err(self.misread(name));
+        let reread_digest = crashsafe::sync_file(&path).and_then(|()| disk_bytes::digest(&path));
+        let (reread_digest, _) = reread_digest.map_err(|error| self.unreadable_error(name, &error))?;
+        if reread_digest != blake3::hash(bytes) {
+            return Err(self.misread_error(name));
         }
         Ok(())
     }
 
-    fn unreadable(&self, name: &str, error: &io::Error) -> ShelfError {
+    fn unreadable_error(&self, name: &str, error: &io::Error) -> ShelfError {
         ShelfError::listed_file_io(self.label, CHECK, &self.dir.join(name), error)
     }
 
-    fn misread(&self, name: &str) -> ShelfError {
+    fn misread_error(&self, name: &str) -> ShelfError {
         let detail = format_args!("two reads of {name} differ");
         ShelfError::new(self.label, ErrorClass::Link, CHECK, detail)
     }
 
-    fn damage(&self, detail: impl Display) -> ShelfError {
+    fn damage_error(&self, detail: impl Display) -> ShelfError {
         ShelfError::damage(self.label, CHECK, detail)
     }
 }

@@ -43,7 +43,7 @@ fn wake_thread(mut jobs: MutexGuard<'_, Jobs>) {
 
 struct Shared {
     jobs: Mutex<Jobs>,
-    ended: Condvar,
+    thread_ended: Condvar,
 }
 
 impl Shared {
@@ -62,13 +62,13 @@ impl IoPool {
     pub(crate) fn start(label: &ShelfLabel, name: &str, threads: usize) -> Result<Self, ShelfError> {
         let shared = Arc::new(Shared {
             jobs: Mutex::default(),
-            ended: Condvar::new(),
+            thread_ended: Condvar::new(),
         });
         for number in 0..threads {
-            let of_thread = shared.clone();
+            let thread_shared = shared.clone();
             shared.lock().threads += 1;
             let thread = std::thread::Builder::new().name(format!("{}-{name}{number}", label.name));
-            let started = thread.spawn(move || run(&of_thread));
+            let started = thread.spawn(move || run(&thread_shared));
             if let Err(error) = started {
                 shared.lock().threads -= 1;
                 Self { shared }.close();
@@ -129,7 +129,7 @@ impl IoPool {
     pub(crate) fn wait_ended(&self, deadline: Instant) -> bool {
         let mut jobs = self.shared.lock();
         while jobs.threads > 0 {
-            if self.shared.ended.wait_until(&mut jobs, deadline).timed_out() {
+            if self.shared.thread_ended.wait_until(&mut jobs, deadline).timed_out() {
                 return jobs.threads == 0;
             }
         }
@@ -138,7 +138,7 @@ impl IoPool {
 }
 
 fn run(shared: &Shared) {
-    let this = std::thread::current();
+    let current_thread = std::thread::current();
     let mut jobs = shared.lock();
     loop {
         if let Some(job) = jobs.waiting.pop_front() {
@@ -150,15 +150,15 @@ fn run(shared: &Shared) {
         } else if jobs.closing {
             break;
         } else {
-            jobs.idle.push(this.clone());
-            while jobs.idle.iter().any(|idle| idle.id() == this.id()) {
+            jobs.idle.push(current_thread.clone());
+            while jobs.idle.iter().any(|idle| idle.id() == current_thread.id()) {
                 MutexGuard::unlocked(&mut jobs, std::thread::park);
             }
             jobs.is_waking = false;
         }
     }
     jobs.threads -= 1;
-    shared.ended.notify_all();
+    shared.thread_ended.notify_all();
 }
 
 #[cfg(test)]
@@ -174,10 +174,10 @@ mod tests {
         let label = ShelfLabel::new("s", 1);
         let pool = IoPool::start(&label, "io", THREADS).expect("starts");
         for _ in 0..200 {
-            let (all, (done, ended)) = (Arc::new(std::sync::Barrier::new(THREADS)), mpsc::channel());
+            let (barrier, (done, ended)) = (Arc::new(std::sync::Barrier::new(THREADS)), mpsc::channel());
             for _ in 0..THREADS {
-                let (all, done) = (all.clone(), done.clone());
-                let job = move || done.send(all.wait()).expect("test waits");
+                let (barrier, done) = (barrier.clone(), done.clone());
+                let job = move || done.send(barrier.wait()).expect("test waits");
                 pool.submit(&label, Box::new(job)).expect("queued");
             }
             assert!((0..THREADS).all(|_| ended.recv_timeout(Duration::from_secs(20)).is_ok()));

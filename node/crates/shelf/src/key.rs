@@ -60,11 +60,11 @@ impl Prefix {
         joined
     }
 
-    fn tagged(self, tag: u8, rest: &[LogIndex]) -> Vec<u8> {
-        let mut key = Vec::with_capacity(PREFIX_BYTES + 1 + 8 * rest.len());
+    fn tagged(self, tag: u8, indexes: &[LogIndex]) -> Vec<u8> {
+        let mut key = Vec::with_capacity(PREFIX_BYTES + 1 + 8 * indexes.len());
         key.extend_from_slice(&self.0);
         key.push(tag);
-        for index in rest {
+        for index in indexes {
             key.extend_from_slice(&index.0.to_be_bytes());
         }
         key

@@ -53,15 +53,15 @@ pub(crate) fn is_newer(dir: &Path, max_level: Level) -> bool {
 
 fn read(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfError> {
     let path = dir.join(FILE);
-    let found = crashsafe::read_file(dir, FILE).and_then(|found| match found {
+    let contents = crashsafe::read_file(dir, FILE).and_then(|contents| match contents {
         // If a faulty link hid the file, a newer shelf would be mistaken for an old one. So check the listing too.
         None if is_listed(dir)? => Err(io::Error::new(
             io::ErrorKind::StaleNetworkFileHandle,
             "the file is listed but cannot be found",
         )),
-        found => Ok(found),
+        contents => Ok(contents),
     });
-    let found = found.map_err(|error| {
+    let contents = contents.map_err(|error| {
         // This error says nothing about the database, so it must not count as damage.
         let class = match ErrorClass::from_io(&error) {
             ErrorClass::Medium | ErrorClass::Bug => ErrorClass::Link,
@@ -69,7 +69,7 @@ fn read(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfError> {
         };
         ShelfError::new(label, class, READ, format_args!("{}: {error}", path.display()))
     })?;
-    let Some(bytes) = found else {
+    let Some(bytes) = contents else {
         return Ok(LevelMark::default());
     };
     let mark = record::unseal_either(label, READ, FILE.as_bytes(), &Bytes::from(bytes));
@@ -152,7 +152,7 @@ mod tests {
     fn mark() -> LevelMark {
         LevelMark {
             level: Level(2),
-            program: "0.3.0".to_owned(),
+            release: "0.3.0".to_owned(),
         }
     }
 
@@ -161,7 +161,7 @@ mod tests {
     }
 
     /// A directory whose level file has these bytes.
-    fn marked(bytes: &[u8]) -> tempfile::TempDir {
+    fn dir_with_level_file(bytes: &[u8]) -> tempfile::TempDir {
         let dir = tempfile::tempdir().expect("temporary directory");
         fs::write(dir.path().join(FILE), bytes).expect("written");
         dir
@@ -171,7 +171,7 @@ mod tests {
     fn marks_of_the_first_version_stay_readable() {
         // As written by the first version: this literal must never change.
         let sealed = b"\x01\x82\x66\x23\xa5\x82\x02\x650.3.0";
-        let dir = marked(&sealed.repeat(2));
+        let dir = dir_with_level_file(&sealed.repeat(2));
         assert_eq!(read(&label(), dir.path()).expect("reads"), mark());
         write(&label(), dir.path(), &mark()).expect("written");
         assert_eq!(fs::read(dir.path().join(FILE)).expect("reads"), sealed.repeat(2));
@@ -179,7 +179,7 @@ mod tests {
 
     #[test]
     fn unknown_level_is_refused_and_names_the_required_release() {
-        let dir = marked(&record::seal_twice(FILE.as_bytes(), &mark()));
+        let dir = dir_with_level_file(&record::seal_twice(FILE.as_bytes(), &mark()));
         assert_eq!(check(&label(), dir.path(), Level(2)).expect("known"), mark());
         let error = check(&label(), dir.path(), Level(1)).expect_err("newer");
         assert_eq!(error.class(), ErrorClass::Newer);
@@ -189,22 +189,25 @@ mod tests {
 
     #[test]
     fn one_intact_copy_suffices_and_two_damaged_copies_are_an_error() {
-        let good = record::seal_twice(FILE.as_bytes(), &mark());
-        let half = good.len() / 2;
-        for at in 0..half {
-            let mut bytes = good.clone();
-            bytes[at] ^= 1;
-            assert_eq!(read(&label(), marked(&bytes).path()).expect("reads"), mark());
-            bytes[half + at] ^= 1;
-            let error = read(&label(), marked(&bytes).path()).expect_err("damaged");
-            assert_eq!(error.class(), ErrorClass::Refused, "bit {at}: {error}");
+        let intact = record::seal_twice(FILE.as_bytes(), &mark());
+        let half = intact.len() / 2;
+        for offset in 0..half {
+            let mut bytes = intact.clone();
+            bytes[offset] ^= 1;
+            assert_eq!(
+                read(&label(), dir_with_level_file(&bytes).path()).expect("reads"),
+                mark()
+            );
+            bytes[half + offset] ^= 1;
+            let error = read(&label(), dir_with_level_file(&bytes).path()).expect_err("damaged");
+            assert_eq!(error.class(), ErrorClass::Refused, "bit {offset}: {error}");
         }
-        for bytes in [&[][..], &good[..half], &[0; 64]] {
-            let error = read(&label(), marked(bytes).path()).expect_err("damaged");
+        for bytes in [&[][..], &intact[..half], &[0; 64]] {
+            let error = read(&label(), dir_with_level_file(bytes).path()).expect_err("damaged");
             assert_eq!(error.class(), ErrorClass::Refused, "{bytes:?}: {error}");
         }
-        let none = tempfile::tempdir().expect("temporary directory");
-        assert_eq!(read(&label(), none.path()).expect("reads"), LevelMark::default());
+        let empty_dir = tempfile::tempdir().expect("temporary directory");
+        assert_eq!(read(&label(), empty_dir.path()).expect("reads"), LevelMark::default());
     }
 
     #[test]

@@ -91,7 +91,7 @@ mod write_ahead_log;
 
 #[cfg(feature = "rocksdb")]
 pub use blob_garbage::{CollectStep, Collector};
-pub use bulk::{Bulk, BulkProgress};
+pub use bulk::{BulkCoordinator, BulkProgress};
 pub use committer::Completion;
 pub use crashsafe::write_file;
 pub use engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, RowVisitor, prefix_end};

@@ -49,26 +49,26 @@ pub const PURGE_BLOBS_MAX: usize = 20_000;
 pub const HIGH_WATER_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Timeout for reading the high-water marks on other disks when a shelf is opened. A disk that does not answer is skipped.
-pub const MARK_READ_WAIT: Duration = Duration::from_secs(2);
+pub const MARK_READ_TIMEOUT: Duration = Duration::from_secs(2);
 /// Timeout for reading high-water marks while none has been found. Disks are slow while a machine boots.
-pub const FIRST_MARK_WAIT: Duration = Duration::from_secs(30);
+pub const FIRST_MARK_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Retries of a failed read before its error is reported.
 pub const REREADS_MAX: u32 = 3;
 /// Delay before the first retry of a failed read. Each further delay is five times as long. The total stays below the threshold
 /// for a slow disk.
-pub const REREAD_PAUSE: Duration = Duration::from_millis(10);
+pub const REREAD_DELAY: Duration = Duration::from_millis(10);
 
 /// Number of recent misreads that a shelf retains.
-pub const INCIDENTS_KEPT: usize = 100;
+pub const INCIDENTS_MAX: usize = 100;
 
 /// Maximum number of repaired pieces per day for a healthy disk. More repairs indicate a failing disk.
-pub const MENDED_PER_DAY_MAX: usize = 5;
+pub const REPAIRS_PER_DAY_MAX: usize = 5;
 /// Number of recent repair times that a shelf retains.
-pub const MENDED_KEPT: usize = 100;
+pub const REPAIR_TIMES_MAX: usize = 100;
 
 /// Maximum number of damaged pieces that a shelf quarantines.
-pub const PIECES_ASIDE_MAX: usize = 100;
+pub const QUARANTINED_PIECES_MAX: usize = 100;
 
 /// How many times the same damage must be found before a shelf is abandoned.
 pub const SAME_DAMAGE_MAX: usize = 3;
@@ -77,9 +77,9 @@ pub const SAME_DAMAGE_MAX: usize = 3;
 pub const RENEWAL_BATCHES: u64 = 1 << 40;
 
 /// How long background work pauses while foreground calls wait for the shelf, before it checks again.
-pub const GIVE_WAY_PAUSE: Duration = Duration::from_millis(20);
+pub const BACKGROUND_YIELD_DELAY: Duration = Duration::from_millis(20);
 /// Number of [`BACKGROUND_YIELD_DELAY`] pauses after which background work continues anyway.
-pub const GIVE_WAY_PAUSES_MAX: u32 = 100;
+pub const BACKGROUND_YIELDS_MAX: u32 = 100;
 
 /// Concurrent bulk sends from one shelf to other nodes. Requests for bodies on behalf of users share the same path.
 pub const BULK_SENDS_MAX: usize = 8;
@@ -93,7 +93,7 @@ pub const SCRUB_PROBES_MAX: u32 = 65_536;
 pub const PROBE_BYTES: usize = 64 << 10;
 
 /// Interval at which a closing shelf checks whether its last view has been dropped.
-pub const RELEASE_POLL: Duration = Duration::from_millis(2);
+pub const RELEASE_POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 /// Write buffer size of the blob column. Bodies are written only twice: to the write-ahead log and to a blob file.
 pub const BLOB_WRITE_BUFFER_BYTES: usize = 64 << 20;
@@ -110,17 +110,17 @@ pub const WAL_BYTES_MAX: u64 = 256 << 20;
 pub const BLOB_FILE_BYTES: u64 = 256 << 20;
 /// Interval at which a shelf checks how much space deleted bodies use. An account that stores and deletes in a loop creates
 /// garbage as fast as the disk writes.
-pub const GARBAGE_LOOK_EVERY: Duration = Duration::from_secs(2);
+pub const GARBAGE_CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// Garbage that is tolerated even on a full disk, in thousandths of the disk. Otherwise the collector might copy the whole disk
 /// for a tiny gain.
 pub const GARBAGE_PERMILLE_MIN: u64 = 5;
 /// Minimum interval between flushes whose only purpose is to reclaim the space of deleted data.
-pub const RECLAIM_EVERY: Duration = Duration::from_secs(60);
+pub const RECLAIM_INTERVAL: Duration = Duration::from_secs(60);
 /// Consecutive deletions that trigger the compaction of a table of body keys. Fewer deletions hide at most one write buffer of
 /// garbage.
-pub const DELETIONS_TOGETHER: usize = BLOB_WRITE_BUFFER_BYTES / PIECE_BYTES;
+pub const COMPACTION_TRIGGER_DELETIONS: usize = BLOB_WRITE_BUFFER_BYTES / PIECE_BYTES;
 /// Time limit for dropping files from the page cache after a failed read, if the error names no file.
-pub const FORGET_WITHIN: Duration = Duration::from_secs(1);
+pub const CACHE_EVICTION_TIMEOUT: Duration = Duration::from_secs(1);
 /// Total size of the blob files that one round of garbage collection empties.
 pub const GARBAGE_ROUND_BYTES: u64 = 8 * BLOB_FILE_BYTES;
 /// Bytes that garbage collection copies before it syncs and yields to other work.
@@ -146,24 +146,28 @@ pub const FIRST_PAGE_BYTES: usize = 8 << 10;
 
 /// Number of rows after which a scan resets its start time. This is often enough for slow visitors, and rare enough to have
 /// negligible cost.
-pub const ROWS_PER_TOUCH: u32 = 256;
+pub const ROWS_PER_TIMER_RESET: u32 = 256;
 
 const _: () = assert!(BACKGROUND_FLUSHES * 4 == BACKGROUND_JOBS);
 const _: () = assert!(PIECE_BYTES.is_power_of_two() && PIECE_BYTES >= 1024);
 const _: () = assert!(PIECE_BYTES + PIECE_OVERHEAD_MAX <= BLOB_BYTES_MAX);
 const _: () = assert!(HEAD_BYTES_MAX + BLOB_BYTES_MAX <= COMMIT_BYTES_MAX);
-const _: () = assert!(MENDED_PER_DAY_MAX < MENDED_KEPT);
+const _: () = assert!(REPAIRS_PER_DAY_MAX < REPAIR_TIMES_MAX);
 const _: () = assert!(COMMIT_BYTES_MAX < QUEUE_BYTES_MAX);
 const _: () = assert!(2 * BLOB_WRITE_BUFFER_BYTES + 4 * 2 * WRITE_BUFFER_BYTES <= MEMTABLE_BYTES_MAX);
 
 mail_model::limits_table!("shelf":
     COMMIT_BYTES_MAX, TAIL_BYTES_MAX, STATE_CACHE_BYTES, QUEUE_BYTES_MAX, IO_THREADS, IO_QUEUE_LEN_MAX, HEAD_BYTES_MAX,
     BLOB_BYTES_MAX, PIECE_BYTES, PIECE_OVERHEAD_MAX, SCAN_PAGE_ROWS, SCAN_PAGE_BYTES, PURGE_BLOBS_MAX,
-    HIGH_WATER_INTERVAL, MARK_READ_WAIT, FIRST_MARK_WAIT, REREADS_MAX, REREAD_PAUSE, INCIDENTS_KEPT, MENDED_PER_DAY_MAX, MENDED_KEPT,
-    PIECES_ASIDE_MAX, SAME_DAMAGE_MAX, RENEWAL_BATCHES, PROBE_BYTES, GIVE_WAY_PAUSE, GIVE_WAY_PAUSES_MAX, BULK_SENDS_MAX, SCRUB_PAGE_BYTES,
-    SCRUB_PROBES_MAX,
-    RELEASE_POLL, BLOB_WRITE_BUFFER_BYTES, WRITE_BUFFER_BYTES,
-    MEMTABLE_FILTER_BYTES, MEMTABLE_BYTES_MAX, WAL_BYTES_MAX, BLOB_FILE_BYTES, GARBAGE_LOOK_EVERY, RECLAIM_EVERY, DELETIONS_TOGETHER, FORGET_WITHIN,
-    GARBAGE_PERMILLE_MIN, GARBAGE_ROUND_BYTES, GARBAGE_PAGE_BYTES, SECTOR_BYTES, BAD_SECTORS_MAX, OPEN_FILES_MAX, BACKGROUND_JOBS,
-    BACKGROUND_FLUSHES, FILE_READ_BYTES, FIRST_PAGE_ROWS, FIRST_PAGE_BYTES, ROWS_PER_TOUCH,
+    HIGH_WATER_INTERVAL, MARK_READ_TIMEOUT as "MARK_READ_WAIT", FIRST_MARK_TIMEOUT as "FIRST_MARK_WAIT", REREADS_MAX,
+    REREAD_DELAY as "REREAD_PAUSE", INCIDENTS_MAX as "INCIDENTS_KEPT", REPAIRS_PER_DAY_MAX as "MENDED_PER_DAY_MAX",
+    REPAIR_TIMES_MAX as "MENDED_KEPT", QUARANTINED_PIECES_MAX as "PIECES_ASIDE_MAX", SAME_DAMAGE_MAX, RENEWAL_BATCHES,
+    PROBE_BYTES, BACKGROUND_YIELD_DELAY as "GIVE_WAY_PAUSE", BACKGROUND_YIELDS_MAX as "GIVE_WAY_PAUSES_MAX",
+    BULK_SENDS_MAX, SCRUB_PAGE_BYTES, SCRUB_PROBES_MAX, RELEASE_POLL_INTERVAL as "RELEASE_POLL",
+    BLOB_WRITE_BUFFER_BYTES, WRITE_BUFFER_BYTES, MEMTABLE_FILTER_BYTES, MEMTABLE_BYTES_MAX, WAL_BYTES_MAX,
+    BLOB_FILE_BYTES, GARBAGE_CHECK_INTERVAL as "GARBAGE_LOOK_EVERY", RECLAIM_INTERVAL as "RECLAIM_EVERY",
+    COMPACTION_TRIGGER_DELETIONS as "DELETIONS_TOGETHER", CACHE_EVICTION_TIMEOUT as "FORGET_WITHIN",
+    GARBAGE_PERMILLE_MIN, GARBAGE_ROUND_BYTES, GARBAGE_PAGE_BYTES, SECTOR_BYTES, BAD_SECTORS_MAX, OPEN_FILES_MAX,
+    BACKGROUND_JOBS, BACKGROUND_FLUSHES, FILE_READ_BYTES, FIRST_PAGE_ROWS, FIRST_PAGE_BYTES,
+    ROWS_PER_TIMER_RESET as "ROWS_PER_TOUCH",
 );

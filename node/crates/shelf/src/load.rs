@@ -24,7 +24,8 @@ pub(crate) fn sequence(label: &ShelfLabel, engine: &dyn Engine) -> Result<u64, S
         return Ok(0);
     };
     let body = record::unseal(label, READ, &key, &value)?;
-    let bytes = <[u8; 8]>::try_from(body.as_ref()).map_err(|_| ShelfError::damage(label, READ, "the value is not 8 bytes long"))?;
+    let bytes = <[u8; 8]>::try_from(body.as_ref())
+        .map_err(|_| ShelfError::damage(label, READ, "the value is not 8 bytes long"))?;
     Ok(u64::from_be_bytes(bytes))
 }
 
@@ -60,11 +61,11 @@ pub(crate) fn replica(core: &Core, id: ReplicaId, row: &ReplicaRecord) -> Result
 
 fn read_sealed(
     core: &Core,
-    from: &dyn EngineSnapshot,
+    snapshot: &dyn EngineSnapshot,
     column: Column,
     key: &[u8],
 ) -> Result<Option<Bytes>, ShelfError> {
-    let value = from.get(column, key)?;
+    let value = snapshot.get(column, key)?;
     value
         .map(|value| record::unseal(&core.label, "read vote", key, &value))
         .transpose()
@@ -72,33 +73,40 @@ fn read_sealed(
 
 /// Reads the vote from its two copies, which are always written in one batch. One bad copy is tolerated. An unreadable vote is an
 /// error, since the replica could otherwise vote twice (DESIGN D10).
-fn vote(core: &Core, from: &dyn EngineSnapshot, id: ReplicaId) -> Result<Option<Bytes>, ShelfError> {
-    let first = read_sealed(core, from, Column::Vote, &Prefix::new(id, PERMANENT_GENERATION).vote());
-    let second = read_sealed(core, from, Column::Shelf, &key::vote_copy(id));
+fn vote(core: &Core, snapshot: &dyn EngineSnapshot, id: ReplicaId) -> Result<Option<Bytes>, ShelfError> {
+    let first = read_sealed(
+        core,
+        snapshot,
+        Column::Vote,
+        &Prefix::new(id, PERMANENT_GENERATION).vote(),
+    );
+    let second = read_sealed(core, snapshot, Column::Shelf, &key::vote_copy(id));
     match (first, second) {
         (Ok(first), Ok(second)) if first == second => Ok(first),
         (Ok(_), Ok(_)) => Err(ShelfError::damage(&core.label, "read vote", "its two copies differ")),
-        (Ok(Some(good)), Err(error)) | (Err(error), Ok(Some(good))) if error.class() == ErrorClass::Medium => {
+        (Ok(Some(intact_vote)), Err(error)) | (Err(error), Ok(Some(intact_vote)))
+            if error.class() == ErrorClass::Medium =>
+        {
             tracing::warn!(shelf = %core.label.name, replica = id.0, %error, "one of two copies of a vote is bad");
-            Ok(Some(good))
+            Ok(Some(intact_vote))
         }
         (Err(error), _) | (_, Err(error)) => Err(error),
     }
 }
 
-fn marker(core: &Core, from: &dyn EngineSnapshot, prefix: Prefix) -> Result<Option<(LogIndex, Bytes)>, ShelfError> {
+fn marker(core: &Core, snapshot: &dyn EngineSnapshot, prefix: Prefix) -> Result<Option<(LogIndex, Bytes)>, ShelfError> {
     let key = prefix.marker();
-    let Some(value) = from.get(Column::Log, &key)? else {
+    let Some(value) = snapshot.get(Column::Log, &key)? else {
         return Ok(None);
     };
     let record: MarkerRecord = record::unseal_record(&core.label, "read purge marker", &key, &value)?;
     Ok(Some((record.upto(), record.marker.into())))
 }
 
-fn last_entry(core: &Core, from: &dyn EngineSnapshot, prefix: Prefix) -> Result<Option<LogIndex>, ShelfError> {
+fn last_entry(core: &Core, snapshot: &dyn EngineSnapshot, prefix: Prefix) -> Result<Option<LogIndex>, ShelfError> {
     let range = KeyRange::new(prefix.entry(LogIndex(0)), prefix.entries_end());
     let mut last = Ok(None);
-    from.scan_reverse(Column::Log, &range, &mut |key, value| {
+    snapshot.scan_reverse(Column::Log, &range, &mut |key, value| {
         last = check_entry(core, key, value).map(Some);
         ControlFlow::Break(())
     })?;
@@ -108,13 +116,13 @@ fn last_entry(core: &Core, from: &dyn EngineSnapshot, prefix: Prefix) -> Result<
 /// Checks that the first entry follows the last purged entry. Later gaps are detected when they are read.
 fn check_first_entry(
     core: &Core,
-    from: &dyn EngineSnapshot,
+    snapshot: &dyn EngineSnapshot,
     prefix: Prefix,
     purged: Option<LogIndex>,
 ) -> Result<(), ShelfError> {
     let range = KeyRange::new(prefix.entry(LogIndex(0)), prefix.entries_end());
     let mut outcome = Ok(());
-    from.scan(Column::Log, &range, &mut |key, value| {
+    snapshot.scan(Column::Log, &range, &mut |key, value| {
         outcome = check_entry(core, key, value).and_then(|first| match purged {
             Some(purged) if purged.0.checked_add(1) != Some(first.0) => {
                 let detail = format_args!("entry {} comes first, but {} was purged last", first.0, purged.0);

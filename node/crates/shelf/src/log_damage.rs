@@ -11,7 +11,7 @@ use std::fmt;
 use crate::log_records::{HEADER_BYTES, fragment_at, has_checksum, rest_of_block, skip_padding, unmask};
 
 /// The smallest unit that a disk writes.
-const SECTOR: usize = 512;
+const DISK_SECTOR_BYTES: usize = 512;
 /// This many zeros at the end of a sector explain a bad checksum better than one flipped bit does. A flipped bit matches up to
 /// one in 16,000 torn fragments by chance.
 const LOST_SECTOR_ZEROS: usize = 16;
@@ -45,30 +45,30 @@ impl fmt::Display for Damage {
 pub(crate) fn diagnose(log: &[u8], at: usize) -> Option<Damage> {
     let (&[c0, c1, c2, c3, l0, l1], rest) = rest_of_block(log, at).split_first_chunk()?;
     let (stored, length) = ([c0, c1, c2, c3], u16::from_le_bytes([l0, l1]));
-    let flipped = |bit: usize| {
+    let flipped_bit_damage = |bit: usize| {
         let at = at + bit / 8;
         let right = log[at] ^ (1 << (bit % 8));
-        let rest_of_sector = &log[at..(at + 1).next_multiple_of(SECTOR).min(log.len())];
+        let rest_of_sector = &log[at..(at + 1).next_multiple_of(DISK_SECTOR_BYTES).min(log.len())];
         (!is_zero(rest_of_sector)).then_some(Damage::FlippedBit { at, right })
     };
     let checked = |length: u16| rest.get(..=usize::from(length));
     let fits_length = |bit: &usize| checked(length ^ (1 << bit)).is_some_and(|bytes| has_checksum(bytes, stored));
     if let Some(bit) = (0..16).find(fits_length) {
-        return flipped(32 + bit);
+        return flipped_bit_damage(32 + bit);
     }
     let checked = checked(length)?;
     let (stored, computed) = (u32::from_le_bytes(stored), crc32c::crc32c(checked));
     if let Some(bit) = (0..32_usize).find(|bit| unmask(stored ^ (1 << bit)) == computed) {
-        return flipped(bit);
+        return flipped_bit_damage(bit);
     }
     let next = skip_padding(at + HEADER_BYTES + usize::from(length));
     let has_zeros = |count: usize| {
-        let ends = ((at + 1).next_multiple_of(SECTOR)..next + SECTOR).step_by(SECTOR);
+        let ends = ((at + 1).next_multiple_of(DISK_SECTOR_BYTES)..next + DISK_SECTOR_BYTES).step_by(DISK_SECTOR_BYTES);
         let mut ends = ends.map(|end| end.min(log.len()));
         ends.any(|end| end <= next && is_zero(&log[end.saturating_sub(count)..end]))
     };
     match flipped_bit(unmask(stored) ^ computed, checked.len()) {
-        Some(bit) if bit < 8 || !has_zeros(LOST_SECTOR_ZEROS) => flipped(8 * (HEADER_BYTES - 1) + bit),
+        Some(bit) if bit < 8 || !has_zeros(LOST_SECTOR_ZEROS) => flipped_bit_damage(8 * (HEADER_BYTES - 1) + bit),
         _ => (!has_zeros(1) && fragment_at(log, next).is_some()).then_some(Damage::Overwritten { at }),
     }
 }
@@ -81,11 +81,11 @@ fn is_zero(bytes: &[u8]) -> bool {
 /// change depends only on how many bits follow the flipped bit.
 fn flipped_bit(difference: u32, length: usize) -> Option<usize> {
     let mut change = 1_u32;
-    let bits_behind = (0..8 * length).find(|_| {
+    let following_bits = (0..8 * length).find(|_| {
         change = (change >> 1) ^ ((change & 1) * POLYNOMIAL);
         change == difference
     })?;
-    Some(8 * length - 1 - bits_behind)
+    Some(8 * length - 1 - following_bits)
 }
 
 #[cfg(test)]
@@ -94,22 +94,22 @@ mod tests {
 
     use super::*;
     use crate::log_records::scan;
-    use crate::log_records::tests::log_of;
+    use crate::log_records::tests::build_log;
 
     #[test]
     fn every_flipped_bit_is_detected_even_in_the_last_record() {
-        let (good, _) = log_of(&[vec![7; 30], vec![9; 600], vec![11; 40]]);
-        for (at, bit) in (0..good.len()).flat_map(|at| (0..8).map(move |bit| (at, bit))) {
-            let mut log = good.clone();
+        let (intact_log, _) = build_log(&[vec![7; 30], vec![9; 600], vec![11; 40]]);
+        for (at, bit) in (0..intact_log.len()).flat_map(|at| (0..8).map(move |bit| (at, bit))) {
+            let mut log = intact_log.clone();
             log[at] ^= 1 << bit;
-            let right = good[at];
+            let right = intact_log[at];
             assert_eq!(scan(&log, |_| {}), Err(Damage::FlippedBit { at, right }));
         }
     }
 
     #[test]
     fn overwritten_bytes_before_an_intact_record_are_damage() {
-        let (mut log, ends) = log_of(&[vec![7; 30], vec![9; 600], vec![11; 40]]);
+        let (mut log, ends) = build_log(&[vec![7; 30], vec![9; 600], vec![11; 40]]);
         log[100..200].fill(0x55);
         assert_eq!(scan(&log, |_| {}), Err(Damage::Overwritten { at: ends[0] }));
     }
@@ -117,9 +117,9 @@ mod tests {
     #[test]
     fn a_lost_sector_end_that_had_one_set_bit_is_a_torn_write() {
         let mut record = vec![9; 600];
-        record[SECTOR - HEADER_BYTES - 1] = 1;
-        let (mut log, _) = log_of(&[record, vec![11; 40]]);
-        log[SECTOR - 1] = 0;
+        record[DISK_SECTOR_BYTES - HEADER_BYTES - 1] = 1;
+        let (mut log, _) = build_log(&[record, vec![11; 40]]);
+        log[DISK_SECTOR_BYTES - 1] = 0;
         assert_eq!(scan(&log, |_| {}), Ok(0));
     }
 
@@ -139,11 +139,11 @@ mod tests {
             places in any::<[prop::sample::Index; 2]>(),
             lost_sectors in any::<u64>(),
         ) {
-            let (good, ends) = log_of(&records);
+            let (good, ends) = build_log(&records);
             let synced = places[0].index(good.len());
             let mut log = good[..=synced + places[1].index(good.len() - synced)].to_vec();
             for (at, byte) in log.iter_mut().enumerate().skip(synced) {
-                if (lost_sectors >> (at / SECTOR % 64)) & 1 == 1 {
+                if (lost_sectors >> (at / DISK_SECTOR_BYTES % 64)) & 1 == 1 {
                     *byte = 0;
                 }
             }

@@ -34,7 +34,7 @@ pub(crate) struct LogLengths {
     #[cbor(n(0), with = "minicbor::bytes")]
     pub(crate) database_id: Vec<u8>,
     #[n(1)]
-    pub(crate) manifest: u64,
+    pub(crate) manifest_number: u64,
     #[n(2)]
     pub(crate) manifest_bytes: u64,
     /// Lengths of write-ahead logs by number, at a clean shutdown.
@@ -102,7 +102,7 @@ impl LengthRecorder {
                 manifest.ok_or_else(|| io::Error::new(io::ErrorKind::NotFound, "CURRENT names no manifest"))?;
             let lengths = LogLengths {
                 database_id: self.database_id.clone(),
-                manifest,
+                manifest_number: manifest,
                 manifest_bytes: durable_length(&database.join(Kind::Manifest.name(manifest)))?,
                 logs,
             };

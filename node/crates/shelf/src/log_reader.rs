@@ -30,7 +30,7 @@ pub(crate) fn read(
     let engine = core.engine()?;
     loop {
         let mut budget = Budget::new(byte_limit);
-        let (range, on_disk, generation, cuts) = {
+        let (range, on_disk, generation, log_edits) = {
             let inner = replica.lock();
             let range = inner.clamp(range);
             if range.is_empty() {
@@ -48,11 +48,11 @@ pub(crate) fn read(
             core,
             replica,
             snapshot: snapshot.as_ref(),
-            blobs: Prefix::new(replica.id, generation),
+            blob_prefix: Prefix::new(replica.id, generation),
         };
         let outcome = disk.read(&on_disk, &mut budget, with_blobs);
         let inner = replica.lock();
-        if inner.log_edits != cuts {
+        if inner.log_edits != log_edits {
             continue;
         }
         let mut entries = outcome?;
@@ -67,32 +67,37 @@ struct DiskLog<'a> {
     core: &'a Core,
     replica: &'a Replica,
     snapshot: &'a dyn EngineSnapshot,
-    blobs: Prefix,
+    blob_prefix: Prefix,
 }
 
 impl DiskLog<'_> {
     /// Reads entries of `range`, all of which must exist, until the budget is exhausted.
-    fn read(&self, range: &Range<LogIndex>, budget: &mut Budget, blobs: bool) -> Result<Vec<LogEntry>, ShelfError> {
+    fn read(
+        &self,
+        range: &Range<LogIndex>,
+        budget: &mut Budget,
+        with_blobs: bool,
+    ) -> Result<Vec<LogEntry>, ShelfError> {
         let mut entries = Vec::new();
         let mut next = range.start;
         let mut outcome = Ok(());
         let prefix = Prefix::new(self.replica.id, PERMANENT_GENERATION);
         let keys = KeyRange::new(prefix.entry(range.start), prefix.entry(range.end));
-        let mut full = false;
+        let mut is_budget_exhausted = false;
         self.snapshot.scan(Column::Log, &keys, &mut |key, value| {
-            match self.entry(key, value, next, blobs) {
+            match self.entry(key, value, next, with_blobs) {
                 Ok(entry) if budget.admit(entry.bytes()) => {
                     next = LogIndex(next.0 + 1);
                     entries.push(entry);
                     return ControlFlow::Continue(());
                 }
-                Ok(_) => full = true,
+                Ok(_) => is_budget_exhausted = true,
                 Err(error) => outcome = Err(error),
             }
             ControlFlow::Break(())
         })?;
         outcome?;
-        if !full && next < range.end {
+        if !is_budget_exhausted && next < range.end {
             return Err(self.missing(next));
         }
         Ok(entries)
@@ -110,7 +115,7 @@ impl DiskLog<'_> {
     }
 
     fn blob(&self, index: LogIndex) -> Option<Bytes> {
-        let read = self.snapshot.get(Column::Blob, &self.blobs.blob(index));
+        let read = self.snapshot.get(Column::Blob, &self.blob_prefix.blob(index));
         read.unwrap_or_else(|error| {
             tracing::warn!(shelf = %self.core.label.name, replica = self.replica.id.0, index = index.0, %error, "blob is unreadable");
             None

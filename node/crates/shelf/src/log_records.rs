@@ -35,13 +35,13 @@ pub(crate) enum Record<'l> {
 /// # Errors
 /// If the log continues with data that a power failure cannot produce.
 pub(crate) fn scan(log: &[u8], mut visit: impl FnMut(Record<'_>)) -> Result<usize, Damage> {
-    let (mut at, mut intact) = (0, 0);
-    let (mut parts, mut is_open) = (Vec::new(), false);
+    let (mut at, mut intact_end) = (0, 0);
+    let (mut parts, mut is_in_record) = (Vec::new(), false);
     while at < log.len() {
         let Some((kind, data)) = fragment_at(log, at) else {
-            return log_damage::diagnose(log, at).map_or(Ok(intact), Err);
+            return log_damage::diagnose(log, at).map_or(Ok(intact_end), Err);
         };
-        match (kind, is_open) {
+        match (kind, is_in_record) {
             (FULL, false) => visit(Record::Data(data)),
             (PREDECESSOR, false) => visit(Record::Predecessor(data)),
             (FIRST, false) | (MIDDLE, true) => parts.extend_from_slice(data),
@@ -52,23 +52,23 @@ pub(crate) fn scan(log: &[u8], mut visit: impl FnMut(Record<'_>)) -> Result<usiz
             }
             _ => return Err(Damage::OutOfPlace { at }),
         }
-        is_open = matches!(kind, FIRST | MIDDLE);
+        is_in_record = matches!(kind, FIRST | MIDDLE);
         at += HEADER_BYTES + data.len();
-        if !is_open {
-            intact = at;
+        if !is_in_record {
+            intact_end = at;
         }
         at = skip_padding(at);
     }
-    Ok(intact)
+    Ok(intact_end)
 }
 
 /// The end offset of the last record that ends in this block.
 pub(crate) fn last_record_end(block: &[u8]) -> Option<usize> {
-    let (mut at, mut end) = (0, None);
-    while let Some((kind, data)) = fragment_at(block, at) {
-        at += HEADER_BYTES + data.len();
+    let (mut offset, mut end) = (0, None);
+    while let Some((kind, data)) = fragment_at(block, offset) {
+        offset += HEADER_BYTES + data.len();
         if !matches!(kind, FIRST | MIDDLE) {
-            end = Some(at);
+            end = Some(offset);
         }
     }
     end
@@ -76,8 +76,12 @@ pub(crate) fn last_record_end(block: &[u8]) -> Option<usize> {
 
 /// Where the next fragment begins after one that ends at `end`.
 pub(crate) fn skip_padding(end: usize) -> usize {
-    let left = BLOCK_BYTES - end % BLOCK_BYTES;
-    if left < HEADER_BYTES { end + left } else { end }
+    let bytes_left = BLOCK_BYTES - end % BLOCK_BYTES;
+    if bytes_left < HEADER_BYTES {
+        end + bytes_left
+    } else {
+        end
+    }
 }
 
 /// The bytes from `at` to the end of its block.
@@ -118,22 +122,22 @@ pub(crate) mod tests {
     }
 
     /// A log with these records, and where each ends.
-    pub(crate) fn log_of(records: &[Vec<u8>]) -> (Vec<u8>, Vec<usize>) {
+    pub(crate) fn build_log(records: &[Vec<u8>]) -> (Vec<u8>, Vec<usize>) {
         let (mut log, mut ends) = (Vec::new(), Vec::new());
         for record in records {
             let (mut rest, mut is_first) = (record.as_slice(), true);
             while is_first || !rest.is_empty() {
                 log.resize(skip_padding(log.len()), 0);
                 let free = BLOCK_BYTES - log.len() % BLOCK_BYTES - HEADER_BYTES;
-                let (part, later) = rest.split_at(free.min(rest.len()));
-                let kind = match (is_first, later.is_empty()) {
+                let (part, remainder) = rest.split_at(free.min(rest.len()));
+                let kind = match (is_first, remainder.is_empty()) {
                     (true, true) => FULL,
                     (true, false) => FIRST,
                     (false, false) => MIDDLE,
                     (false, true) => LAST,
                 };
                 push_fragment(&mut log, kind, part);
-                (rest, is_first) = (later, false);
+                (rest, is_first) = (remainder, false);
             }
             ends.push(log.len());
         }
@@ -143,15 +147,15 @@ pub(crate) mod tests {
     #[test]
     fn records_are_joined_across_blocks_and_padding() {
         let records = [BLOCK_BYTES - HEADER_BYTES - 3, 80_000, 0, 10].map(|bytes| vec![7; bytes]);
-        let (log, ends) = log_of(&records);
-        let mut found = Vec::new();
+        let (log, ends) = build_log(&records);
+        let mut records_read = Vec::new();
         let intact = scan(&log, |record| {
             let Record::Data(data) = record else {
                 panic!("{record:?}")
             };
-            found.push(data.to_vec());
+            records_read.push(data.to_vec());
         });
-        assert_eq!((intact, found), (Ok(log.len()), records.to_vec()));
+        assert_eq!((intact, records_read), (Ok(log.len()), records.to_vec()));
         let block_ends: Vec<_> = log.chunks(BLOCK_BYTES).map(last_record_end).collect();
         assert_eq!(block_ends, [Some(ends[0]), None, None, Some(ends[3] % BLOCK_BYTES)]);
     }
@@ -160,7 +164,7 @@ pub(crate) mod tests {
     fn a_fragment_that_rocksdb_never_writes_there_is_damage() {
         // Kind 5 belongs to recycled logs, and makes RocksDB's reader loop forever.
         for kind in [MIDDLE, LAST, 5] {
-            let (mut log, ends) = log_of(&[vec![7; 10]]);
+            let (mut log, ends) = build_log(&[vec![7; 10]]);
             push_fragment(&mut log, kind, &[7]);
             assert_eq!(scan(&log, |_| {}), Err(Damage::OutOfPlace { at: ends[0] }));
         }

@@ -28,7 +28,7 @@ const DATABASE_ID: u64 = SKIPPABLE + 1;
 /// Appears in the last record of the snapshot.
 const SNAPSHOT_SIZE: u64 = SKIPPABLE + 11;
 /// Bytes of a blob file besides its records: a header of 30 and a footer of 32.
-const BLOB_FILE_FRAME: u64 = 62;
+const BLOB_FILE_OVERHEAD_BYTES: u64 = 62;
 
 /// Sizes of files in bytes, by their numbers.
 pub(crate) type Sizes = BTreeMap<u64, u64>;
@@ -84,8 +84,8 @@ impl Manifest {
             self.apply_field(tag, &mut fields, &mut edit)?;
         }
         if let Some(log) = edit.log {
-            let known = self.column_logs.entry(edit.column).or_default();
-            *known = log.max(*known);
+            let column_log = self.column_logs.entry(edit.column).or_default();
+            *column_log = log.max(*column_log);
         }
         match &mut self.part {
             Part::Snapshot if edit.ends_snapshot => {
@@ -100,7 +100,7 @@ impl Manifest {
             Part::AfterSnapshot => {
                 self.part = Part::Edits(self.column_logs.keys().copied().filter(|column| *column != 0).collect());
             }
-            Part::Edits(awaited) => drop(awaited.remove(&edit.column)),
+            Part::Edits(pending_columns) => drop(pending_columns.remove(&edit.column)),
         }
         Some(())
     }
@@ -129,7 +129,7 @@ impl Manifest {
                 fields.skip_until(0)?;
                 if matches!(self.part, Part::Snapshot) {
                     self.initial_blob_files
-                        .insert(number, size.checked_add(BLOB_FILE_FRAME)?);
+                        .insert(number, size.checked_add(BLOB_FILE_OVERHEAD_BYTES)?);
                 }
             }
             BLOB_GARBAGE => fields.numbers::<3>().and_then(|_| fields.skip_until(0))?,
@@ -149,13 +149,13 @@ impl Manifest {
     /// failure cannot lose it. RocksDB does not check this: it would delete the tables of the missing edits, whose write-ahead
     /// logs are gone.
     pub(crate) fn is_complete(&self) -> bool {
-        matches!(&self.part, Part::Edits(awaited) if awaited.is_empty())
+        matches!(&self.part, Part::Edits(pending_columns) if pending_columns.is_empty())
     }
 
     /// The number of the first write-ahead log to replay.
     pub(crate) fn oldest_log(&self) -> u64 {
-        let of_columns = self.column_logs.values().min().copied();
-        self.oldest_log.max(of_columns.unwrap_or(0))
+        let oldest_column_log = self.column_logs.values().min().copied();
+        self.oldest_log.max(oldest_column_log.unwrap_or(0))
     }
 }
 

@@ -106,9 +106,9 @@ impl Medium {
 
     fn undo_synced(&mut self, batches: usize) {
         for _ in 0..batches {
-            for (column, key, before) in self.synced.pop_back().unwrap_or_default().into_iter().rev() {
+            for (column, key, old_value) in self.synced.pop_back().unwrap_or_default().into_iter().rev() {
                 let rows = Arc::make_mut(&mut self.durable[column.index()]);
-                match before {
+                match old_value {
                     Some(value) => rows.insert(key, value),
                     None => rows.remove(&key),
                 };
@@ -214,7 +214,7 @@ impl MemDisk {
 
     /// The number of open snapshots. On a real disk, each would keep old data from being deleted.
     #[must_use]
-    pub fn snapshots(&self) -> usize {
+    pub fn snapshot_count(&self) -> usize {
         Arc::strong_count(&self.lock().snapshots) - 1
     }
 
@@ -247,22 +247,22 @@ fn apply(columns: &mut Columns, batch: &Batch) -> Undo {
     for op in batch.ops() {
         match op {
             BatchOp::Put { column, key, value } => {
-                let before = Arc::make_mut(&mut columns[column.index()]).insert(key.clone(), value.clone());
-                undo.push((*column, key.clone(), before));
+                let old_value = Arc::make_mut(&mut columns[column.index()]).insert(key.clone(), value.clone());
+                undo.push((*column, key.clone(), old_value));
             }
             BatchOp::Delete { column, key } => {
-                let before = Arc::make_mut(&mut columns[column.index()]).remove(key);
-                undo.push((*column, key.clone(), before));
+                let old_value = Arc::make_mut(&mut columns[column.index()]).remove(key);
+                undo.push((*column, key.clone(), old_value));
             }
             BatchOp::DeleteRange { column, from, to } => {
                 let rows = Arc::make_mut(&mut columns[column.index()]);
-                let gone: Vec<_> = rows
+                let deleted_keys: Vec<_> = rows
                     .range(from.clone()..to.clone())
                     .map(|(key, _)| key.clone())
                     .collect();
-                for key in gone {
-                    let before = rows.remove(&key);
-                    undo.push((*column, key, before));
+                for key in deleted_keys {
+                    let old_value = rows.remove(&key);
+                    undo.push((*column, key, old_value));
                 }
             }
         }
@@ -331,7 +331,7 @@ impl MemEngine {
         Ok(medium)
     }
 
-    fn readable(&self) -> Result<MutexGuard<'_, Medium>, ShelfError> {
+    fn lock_for_read(&self) -> Result<MutexGuard<'_, Medium>, ShelfError> {
         let medium = self.medium("read")?;
         match medium.faults.fail_reads {
             Some(class) => Err(ShelfError::new(&self.label, class, "read", "injected fault")),
@@ -340,7 +340,7 @@ impl MemEngine {
     }
 
     /// Fails if an injected misread is due.
-    fn misread(&self, medium: &mut Medium) -> Result<(), ShelfError> {
+    fn inject_misread(&self, medium: &mut Medium) -> Result<(), ShelfError> {
         if medium.faults.misreads == 0 {
             return Ok(());
         }
@@ -348,7 +348,7 @@ impl MemEngine {
         Err(ShelfError::damage(&self.label, "read", "injected misread"))
     }
 
-    fn check(&self, medium: &Medium, column: Column, key: &[u8]) -> Result<(), ShelfError> {
+    fn check_damage(&self, medium: &Medium, column: Column, key: &[u8]) -> Result<(), ShelfError> {
         if medium.damaged.iter().any(|(c, k)| *c == column && k == key) {
             return Err(ShelfError::damage(
                 &self.label,
@@ -398,14 +398,14 @@ impl Engine for MemEngine {
     }
 
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        let mut medium = self.readable()?;
-        self.misread(&mut medium)?;
-        self.check(&medium, column, key)?;
+        let mut medium = self.lock_for_read()?;
+        self.inject_misread(&mut medium)?;
+        self.check_damage(&medium, column, key)?;
         Ok(medium.current[column.index()].get(key).cloned())
     }
 
     fn get_unchecked(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        Ok(self.readable()?.current[column.index()].get(key).cloned())
+        Ok(self.lock_for_read()?.current[column.index()].get(key).cloned())
     }
 
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
@@ -418,7 +418,7 @@ impl Engine for MemEngine {
         Ok(Arc::new(MemSnapshot {
             engine: self.clone(),
             columns: medium.current.clone(),
-            _counted: medium.snapshots.clone(),
+            _snapshot_count: medium.snapshots.clone(),
         }))
     }
 }
@@ -433,13 +433,13 @@ fn rewrites(op: &BatchOp, column: Column, key: &[u8]) -> bool {
 struct MemSnapshot {
     engine: MemEngine,
     columns: Columns,
-    _counted: Arc<()>,
+    _snapshot_count: Arc<()>,
 }
 
 impl MemSnapshot {
     /// The rows of a range, and the error to inject halfway, if any.
     fn rows(&self, column: Column, range: &KeyRange) -> Result<(Vec<Row<'_>>, Result<(), ShelfError>), ShelfError> {
-        let mut medium = self.engine.readable()?;
+        let mut medium = self.engine.lock_for_read()?;
         let to = match &range.to {
             Some(to) if *to <= range.from => return Ok((Vec::new(), Ok(()))),
             Some(to) => Bound::Excluded(to.clone()),
@@ -449,18 +449,18 @@ impl MemSnapshot {
         let rows: Vec<_> = rows.collect();
         for (column_damaged, key) in &medium.damaged {
             if *column_damaged == column && rows.iter().any(|(k, _)| *k == key) {
-                self.engine.check(&medium, column, key)?;
+                self.engine.check_damage(&medium, column, key)?;
             }
         }
-        Ok((rows, self.engine.misread(&mut medium)))
+        Ok((rows, self.engine.inject_misread(&mut medium)))
     }
 }
 
 impl EngineSnapshot for MemSnapshot {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        let mut medium = self.engine.readable()?;
-        self.engine.misread(&mut medium)?;
-        self.engine.check(&medium, column, key)?;
+        let mut medium = self.engine.lock_for_read()?;
+        self.engine.inject_misread(&mut medium)?;
+        self.engine.check_damage(&medium, column, key)?;
         Ok(self.columns[column.index()].get(key).cloned())
     }
 

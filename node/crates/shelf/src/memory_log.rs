@@ -15,7 +15,7 @@ use std::path::Path;
 use nix::sys::memfd::{MFdFlags, memfd_create};
 
 use crate::crashsafe;
-use crate::database_files::has_no_links;
+use crate::database_files::is_link_unsupported;
 
 const NEW_LINK: &str = "link.tmp";
 
@@ -39,8 +39,8 @@ impl MemoryLog {
     pub(crate) fn link(&self, database: &Path) -> io::Result<bool> {
         let link = database.join(NEW_LINK);
         match symlink(format!("/proc/self/fd/{}", self.copy.as_raw_fd()), &link) {
-            Err(error) if has_no_links(&error) => return Ok(false),
-            made => made?,
+            Err(error) if is_link_unsupported(&error) => return Ok(false),
+            result => result?,
         }
         if fs::metadata(&link).is_ok_and(|target| target.len() == self.bytes) {
             fs::rename(link, database.join(&self.name)).map(|()| true)

@@ -165,8 +165,8 @@ impl DoubtfulShelf {
 
     /// Closes the shelf unchanged. Returns whether every thread released it within `timeout`, as [`Shelf::close`] does.
     #[must_use]
-    pub fn close(self, wait: Duration) -> bool {
-        self.shelf.close(wait)
+    pub fn close(self, timeout: Duration) -> bool {
+        self.shelf.close(timeout)
     }
 
     /// Durably marks every replica as doubtful, and returns the shelf, which can then accept new replicas. The old replicas' data
@@ -214,14 +214,14 @@ pub fn store_copy(config: &ShelfConfig, name: &str, bytes: &[u8]) -> Result<(), 
 /// two reads differ, `Medium` if it is damaged, or an I/O error. A failed open loses no data.
 pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<OpenOutcome, ShelfError> {
     let label = ShelfLabel::new(&config.name, config.epoch);
-    let found = identity::check(&label, &config.dir, config.cluster, config.node)?;
+    let shelf_identity = identity::check(&label, &config.dir, config.cluster, config.node)?;
     let mut lock = identity::lock(&label, &config.dir)?;
     let level = level::check(&label, &config.dir, config.max_level)?;
     let cleaned_up = open_rollback::recover(&config.dir).and_then(|()| renew::finish_interrupted(&config.dir));
     cleaned_up.map_err(|error| ShelfError::directory_io(&label, "open shelf", &config.dir, &error))?;
     examine::require_intact_metadata(config)?;
 
-    let mark = high_water::highest_mark(&label, found.shelf, config.mark_locations());
+    let mark = high_water::highest_mark(&label, shelf_identity.shelf, config.mark_locations());
     let clean_stop = clean_stop::read(&label, &config.dir)?;
     let recovery = Recovery {
         label: &label,
@@ -242,7 +242,7 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<OpenOutcome, Shel
         lengths: lengths.clone(),
         _lock: lock,
     });
-    let mark = mark.max(clean_stop.filter(|at_stop| *at_stop > recovered.batch));
+    let mark = mark.max(clean_stop.filter(|shutdown_batch| *shutdown_batch > recovered.batch));
     let verdict = match recovered.is_verified {
         true => RestartVerdict::from_marks(clean_stop, mark, recovered.batch),
         false => RestartVerdict::Unproved,
@@ -252,7 +252,7 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<OpenOutcome, Shel
     if verdict.is_trusted() {
         tracing::info!(shelf = %config.name, ?verdict, "shelf opened");
         return Ok(OpenOutcome::Trusted(
-            start_recording(shelf, found.shelf, config, lengths)?,
+            start_recording(shelf, shelf_identity.shelf, config, lengths)?,
             verdict,
         ));
     }
@@ -263,7 +263,7 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<OpenOutcome, Shel
     Ok(OpenOutcome::Doubtful(DoubtfulShelf {
         shelf,
         verdict,
-        id: found.shelf,
+        id: shelf_identity.shelf,
         config: config.clone(),
         lengths,
     }))

@@ -20,32 +20,32 @@ use std::io;
 use std::path::Path;
 
 use crate::crashsafe;
-use crate::database_files::{self, CURRENT, has_no_links};
+use crate::database_files::{self, CURRENT, is_link_unsupported};
 use crate::identity::DATABASE;
 
-pub(crate) const BEFORE: &str = "db.before";
-const UNFINISHED: &str = "db.before.new";
-const UNDONE: &str = "db.undone";
+pub(crate) const ROLLBACK_DIR: &str = "db.before";
+const UNFINISHED_DIR: &str = "db.before.new";
+const UNDONE_DIR: &str = "db.undone";
 
 /// Cleans up after an interrupted open.
 pub(crate) fn recover(shelf: &Path) -> io::Result<()> {
-    if shelf.join(BEFORE).try_exists()? {
+    if shelf.join(ROLLBACK_DIR).try_exists()? {
         return roll_back(shelf);
     }
-    remove(shelf, UNFINISHED)?;
-    remove(shelf, UNDONE)
+    remove(shelf, UNFINISHED_DIR)?;
+    remove(shelf, UNDONE_DIR)
 }
 
 /// Hard-links these files of the database. Returns `false` if the file system has no hard links.
 pub(crate) fn create_links(shelf: &Path, names: impl IntoIterator<Item = impl AsRef<Path>>) -> io::Result<bool> {
-    let (database, unfinished) = (shelf.join(DATABASE), shelf.join(UNFINISHED));
+    let (database, unfinished) = (shelf.join(DATABASE), shelf.join(UNFINISHED_DIR));
     fs::create_dir(&unfinished)?;
     for name in names {
         match fs::hard_link(database.join(&name), unfinished.join(&name)) {
-            Err(error) if has_no_links(&error) => {
-                let is_this_file = can_link_own_file(&unfinished)?;
-                remove(shelf, UNFINISHED)?;
-                if is_this_file {
+            Err(error) if is_link_unsupported(&error) => {
+                let supports_links = can_link_own_file(&unfinished)?;
+                remove(shelf, UNFINISHED_DIR)?;
+                if supports_links {
                     let name = name.as_ref().display();
                     let detail = format!("cannot link {DATABASE}/{name}: it must belong to the node's user");
                     return Err(io::Error::new(io::ErrorKind::PermissionDenied, detail));
@@ -56,56 +56,56 @@ pub(crate) fn create_links(shelf: &Path, names: impl IntoIterator<Item = impl As
         }
     }
     crashsafe::sync_dir(&unfinished)?;
-    crashsafe::rename(shelf, &unfinished, &shelf.join(BEFORE))?;
+    crashsafe::rename(shelf, &unfinished, &shelf.join(ROLLBACK_DIR))?;
     Ok(true)
 }
 
 /// Whether a file that this process creates can be hard-linked. Linux refuses to link another user's file with the same error
 /// that a file system without links gives.
 fn can_link_own_file(dir: &Path) -> io::Result<bool> {
-    let own = dir.join("probe");
-    fs::File::create(&own)?;
-    match fs::hard_link(own, dir.join("probe-link")) {
-        Err(error) if has_no_links(&error) => Ok(false),
+    let probe_file = dir.join("probe");
+    fs::File::create(&probe_file)?;
+    match fs::hard_link(probe_file, dir.join("probe-link")) {
+        Err(error) if is_link_unsupported(&error) => Ok(false),
         linked => linked.map(|()| true),
     }
 }
 
 /// Removes the links after a verified open.
 pub(crate) fn remove_links(shelf: &Path) -> io::Result<()> {
-    crashsafe::rename(shelf, &shelf.join(BEFORE), &shelf.join(UNFINISHED))?;
-    remove(shelf, UNFINISHED)
+    crashsafe::rename(shelf, &shelf.join(ROLLBACK_DIR), &shelf.join(UNFINISHED_DIR))?;
+    remove(shelf, UNFINISHED_DIR)
 }
 
 /// Restores the database to its state before the open.
 pub(crate) fn roll_back(shelf: &Path) -> io::Result<()> {
     let database = shelf.join(DATABASE);
-    remove(shelf, UNFINISHED)?;
+    remove(shelf, UNFINISHED_DIR)?;
     if database.try_exists()? {
-        remove(shelf, UNDONE)?;
-        add_missing_links(&shelf.join(BEFORE), &database)?;
-        crashsafe::rename(shelf, &database, &shelf.join(UNDONE))?;
+        remove(shelf, UNDONE_DIR)?;
+        add_missing_links(&shelf.join(ROLLBACK_DIR), &database)?;
+        crashsafe::rename(shelf, &database, &shelf.join(UNDONE_DIR))?;
     }
-    crashsafe::rename(shelf, &shelf.join(BEFORE), &database)?;
-    remove(shelf, UNDONE)
+    crashsafe::rename(shelf, &shelf.join(ROLLBACK_DIR), &database)?;
+    remove(shelf, UNDONE_DIR)
 }
 
 /// Links into `rollback_dir` the files that it lacks although they predate the open. Release c425f3e built that directory from
 /// one listing, which may have been incomplete. An open numbers its new files above all existing files.
-fn add_missing_links(before: &Path, database: &Path) -> io::Result<()> {
-    let linked = database_files::list_twice(before)?;
-    let has = |name: &str| linked.binary_search_by(|linked| linked.as_str().cmp(name)).is_ok();
+fn add_missing_links(rollback_dir: &Path, database: &Path) -> io::Result<()> {
+    let linked = database_files::list_twice(rollback_dir)?;
+    let is_linked = |name: &str| linked.binary_search_by(|linked| linked.as_str().cmp(name)).is_ok();
     let newest = linked.iter().filter_map(|name| database_files::number(name)).max();
     // Without CURRENT, there is no way to know which files the open created.
     let is_older =
-        |name: &str| !has(CURRENT) || database_files::number(name).is_some_and(|number| Some(number) < newest);
+        |name: &str| !is_linked(CURRENT) || database_files::number(name).is_some_and(|number| Some(number) < newest);
     for name in database_files::list_twice(database)? {
         let path = database.join(&name);
-        if !has(&name) && is_older(&name) && fs::symlink_metadata(&path)?.is_file() {
-            fs::hard_link(path, before.join(name))?;
+        if !is_linked(&name) && is_older(&name) && fs::symlink_metadata(&path)?.is_file() {
+            fs::hard_link(path, rollback_dir.join(name))?;
         }
     }
-    crashsafe::sync_dir(before)
+    crashsafe::sync_dir(rollback_dir)
 }
 
 fn remove(shelf: &Path, name: &str) -> io::Result<()> {
@@ -179,10 +179,10 @@ mod tests {
             let dir = shelf();
             create_links(dir.path(), FILES).expect("kept");
             simulate_misread_open(dir.path());
-            let at = |name: &str| dir.path().join(name);
-            let renames = [(DATABASE, UNDONE), (BEFORE, DATABASE)];
+            let path_of = |name: &str| dir.path().join(name);
+            let renames = [(DATABASE, UNDONE_DIR), (ROLLBACK_DIR, DATABASE)];
             for (from, to) in &renames[..steps] {
-                fs::rename(at(from), at(to)).expect("renamed");
+                fs::rename(path_of(from), path_of(to)).expect("renamed");
             }
             recover(dir.path()).expect("settled");
             assert_unchanged(dir.path());
@@ -205,11 +205,11 @@ mod tests {
 
     #[test]
     fn rollback_keeps_older_files_that_were_not_linked() {
-        for kept in [&[][..], &["CURRENT", "000005.sst"]] {
+        for linked_files in [&[][..], &["CURRENT", "000005.sst"]] {
             let dir = shelf();
             let database = dir.path().join(DATABASE);
             fs::write(database.join("000005.sst"), "rows").expect("written");
-            create_links(dir.path(), kept).expect("kept");
+            create_links(dir.path(), linked_files).expect("kept");
             recover(dir.path()).expect("settled");
             assert!(names(&database).starts_with(&["000001.log", "000005.sst", "CURRENT"].map(String::from)));
         }
@@ -218,7 +218,7 @@ mod tests {
     #[test]
     fn unfinished_set_of_links_is_discarded() {
         let dir = shelf();
-        fs::create_dir(dir.path().join(UNFINISHED)).expect("made");
+        fs::create_dir(dir.path().join(UNFINISHED_DIR)).expect("made");
         recover(dir.path()).expect("settled");
         assert_eq!(
             names(&dir.path().join(DATABASE)),

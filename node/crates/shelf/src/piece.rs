@@ -24,7 +24,7 @@ const CODEC_ZSTD: u8 = 1;
 /// The record is a placeholder without data: see [`lost`].
 const CODEC_LOST: u8 = 2;
 const KEY_UNENCRYPTED: u16 = 0;
-const PLACE_WHOLE: u32 = u32::MAX;
+const POSITION_WHOLE: u32 = u32::MAX;
 const HEADER_BYTES: usize = 44;
 
 /// This level is fast and achieves most of the possible compression, since mail is text and base64. The node that receives a body
@@ -52,7 +52,7 @@ pub enum PiecePosition {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PieceSummary {
     /// The piece's position in the body.
-    pub place: PiecePosition,
+    pub position: PiecePosition,
     /// Bytes of plain text, at most [`PIECE_BYTES`].
     pub plain_len: u32,
     /// The piece's BLAKE3 hash or chaining value. See [`PiecePosition`].
@@ -106,22 +106,22 @@ pub enum PieceError {
 ///
 /// # Errors
 /// [`PieceError::Size`] for more than [`PIECE_BYTES`], or an empty [`PiecePosition::Part`].
-pub fn encode(plain: &[u8], place: PiecePosition) -> Result<EncodedPiece, PieceError> {
+pub fn encode(plain: &[u8], position: PiecePosition) -> Result<EncodedPiece, PieceError> {
     let plain_len = u32::try_from(plain.len()).ok().filter(|_| plain.len() <= PIECE_BYTES);
     let plain_len = plain_len.ok_or(PieceError::Size(plain.len()))?;
-    let value = value_of(plain, place).ok_or(PieceError::Size(plain.len()))?;
-    let packed = COMPRESSOR.with_borrow_mut(|compressor| compressor.as_mut().ok()?.compress(plain).ok());
-    let packed = packed.filter(|packed| packed.len() < plain.len() - plain.len() / 16);
-    let (codec, body) = packed
+    let value = value_of(plain, position).ok_or(PieceError::Size(plain.len()))?;
+    let compressed = COMPRESSOR.with_borrow_mut(|compressor| compressor.as_mut().ok()?.compress(plain).ok());
+    let compressed = compressed.filter(|compressed| compressed.len() < plain.len() - plain.len() / 16);
+    let (codec, body) = compressed
         .as_deref()
-        .map_or((CODEC_RAW, plain), |packed| (CODEC_ZSTD, packed));
+        .map_or((CODEC_RAW, plain), |compressed| (CODEC_ZSTD, compressed));
     let mut record = BytesMut::with_capacity(HEADER_BYTES + body.len());
     record.put_u8(VERSION);
     record.put_u8(codec);
     record.put_u16_le(KEY_UNENCRYPTED);
     record.put_u32_le(plain_len);
-    record.put_u32_le(match place {
-        PiecePosition::Whole => PLACE_WHOLE,
+    record.put_u32_le(match position {
+        PiecePosition::Whole => POSITION_WHOLE,
         PiecePosition::Part(number) => number,
     });
     record.put_slice(&value);
@@ -129,7 +129,7 @@ pub fn encode(plain: &[u8], place: PiecePosition) -> Result<EncodedPiece, PieceE
     Ok(EncodedPiece {
         record: record.freeze(),
         summary: PieceSummary {
-            place,
+            position,
             plain_len,
             value,
         },
@@ -146,10 +146,10 @@ pub fn lost() -> Bytes {
 }
 
 /// The BLAKE3 value of plain bytes at a position; `None` where BLAKE3 defines none.
-fn value_of(plain: &[u8], place: PiecePosition) -> Option<[u8; 32]> {
-    match place {
+fn value_of(plain: &[u8], position: PiecePosition) -> Option<[u8; 32]> {
+    match position {
         PiecePosition::Whole => Some(*blake3::hash(plain).as_bytes()),
-        PiecePosition::Part(PLACE_WHOLE) => None,
+        PiecePosition::Part(POSITION_WHOLE) => None,
         PiecePosition::Part(_) if plain.is_empty() => None,
         PiecePosition::Part(number) => {
             let offset = u64::from(number) * PIECE_BYTES as u64;
@@ -192,8 +192,8 @@ fn header(mut record: &[u8]) -> Result<(u8, PieceSummary), PieceError> {
     if plain_len as usize > PIECE_BYTES {
         return Err(PieceError::Length);
     }
-    let place = match record.get_u32_le() {
-        PLACE_WHOLE => PiecePosition::Whole,
+    let position = match record.get_u32_le() {
+        POSITION_WHOLE => PiecePosition::Whole,
         number => PiecePosition::Part(number),
     };
     let mut value = [0; 32];
@@ -201,7 +201,7 @@ fn header(mut record: &[u8]) -> Result<(u8, PieceSummary), PieceError> {
     Ok((
         codec,
         PieceSummary {
-            place,
+            position,
             plain_len,
             value,
         },
@@ -224,17 +224,17 @@ pub fn decode(record: &Bytes) -> Result<(PieceSummary, Bytes), PieceError> {
     if plain.len() != plain_len {
         return Err(PieceError::Length);
     }
-    if value_of(&plain, summary.place) != Some(summary.value) {
+    if value_of(&plain, summary.position) != Some(summary.value) {
         return Err(PieceError::Checksum);
     }
     Ok((summary, plain))
 }
 
 /// Returns the plain bytes, if their length is at most `plain_len`.
-fn decompress(packed: &[u8], plain_len: usize) -> Option<Bytes> {
+fn decompress(compressed: &[u8], plain_len: usize) -> Option<Bytes> {
     let plain = DECOMPRESSOR.with_borrow_mut(|decompressor| {
         let decompressor = decompressor.as_mut().ok()?;
-        decompressor.decompress(packed, plain_len).ok()
+        decompressor.decompress(compressed, plain_len).ok()
     });
     plain.map(Bytes::from)
 }
@@ -252,18 +252,19 @@ pub fn verify(record: &Bytes) -> Result<PieceSummary, PieceError> {
 /// # Errors
 /// [`PieceError::Sequence`] if the pieces do not form one body.
 pub fn root_of(pieces: &[PieceSummary]) -> Result<[u8; 32], PieceError> {
-    let (last, full) = pieces.split_last().ok_or(PieceError::Sequence(0))?;
-    if full.is_empty() {
-        return if last.place == PiecePosition::Whole {
+    let (last, full_pieces) = pieces.split_last().ok_or(PieceError::Sequence(0))?;
+    if full_pieces.is_empty() {
+        return if last.position == PiecePosition::Whole {
             Ok(last.value)
         } else {
             Err(PieceError::Sequence(0))
         };
     }
     for (number, piece) in pieces.iter().enumerate() {
-        let placed = u32::try_from(number).is_ok_and(|number| piece.place == PiecePosition::Part(number));
-        let sized = piece.plain_len > 0 && (number == full.len() || piece.plain_len as usize == PIECE_BYTES);
-        if !placed || !sized {
+        let is_in_position = u32::try_from(number).is_ok_and(|number| piece.position == PiecePosition::Part(number));
+        let has_valid_size =
+            piece.plain_len > 0 && (number == full_pieces.len() || piece.plain_len as usize == PIECE_BYTES);
+        if !is_in_position || !has_valid_size {
             return Err(PieceError::Sequence(number));
         }
     }
@@ -318,12 +319,12 @@ impl PieceSplitter {
     /// # Errors
     /// Never fails for bodies below 2^50 bytes.
     pub fn finish(self) -> Result<EncodedPiece, PieceError> {
-        let place = if self.next_number == 0 {
+        let position = if self.next_number == 0 {
             PiecePosition::Whole
         } else {
             PiecePosition::Part(self.next_number)
         };
-        encode(&self.buffer, place)
+        encode(&self.buffer, position)
     }
 }
 
@@ -332,13 +333,13 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    fn cut(body: &[u8], step: usize) -> Vec<EncodedPiece> {
-        let mut cutter = PieceSplitter::default();
+    fn split_body(body: &[u8], step: usize) -> Vec<EncodedPiece> {
+        let mut splitter = PieceSplitter::default();
         let mut pieces = Vec::new();
         for part in body.chunks(step.max(1)) {
-            pieces.extend(cutter.push(part).expect("small"));
+            pieces.extend(splitter.push(part).expect("small"));
         }
-        pieces.push(cutter.finish().expect("small"));
+        pieces.push(splitter.finish().expect("small"));
         pieces
     }
 
@@ -355,12 +356,12 @@ mod tests {
     #[test]
     fn merged_values_equal_the_body_hash_at_every_size_boundary() {
         for pieces in [0, 1, 2, 3, 4, 5, 7, 8, 9] {
-            for around in [-1_i64, 0, 1, 1024] {
-                let Ok(len) = usize::try_from(pieces * PIECE_BYTES as i64 + around) else {
+            for delta in [-1_i64, 0, 1, 1024] {
+                let Ok(len) = usize::try_from(pieces * PIECE_BYTES as i64 + delta) else {
                     continue;
                 };
                 let body = body(len, 7);
-                let summaries: Vec<_> = cut(&body, 100_000).iter().map(|piece| piece.summary).collect();
+                let summaries: Vec<_> = split_body(&body, 100_000).iter().map(|piece| piece.summary).collect();
                 assert_eq!(root_of(&summaries), Ok(*blake3::hash(&body).as_bytes()), "{len} bytes");
             }
         }
@@ -369,14 +370,14 @@ mod tests {
     #[test]
     fn flipped_bit_never_decodes_to_different_bytes() {
         let text = &b"some text, some text, some text, some text, some text"[..];
-        for (plain, place) in [(text, PiecePosition::Whole), (b"raw", PiecePosition::Part(3))] {
-            let record = encode(plain, place).expect("small").record;
+        for (plain, position) in [(text, PiecePosition::Whole), (b"raw", PiecePosition::Part(3))] {
+            let record = encode(plain, position).expect("small").record;
             for bit in 0..record.len() * 8 {
-                let mut bad = record.to_vec();
-                bad[bit / 8] ^= 1 << (bit % 8);
+                let mut corrupted = record.to_vec();
+                corrupted[bit / 8] ^= 1 << (bit % 8);
                 let header = bit / 8 < HEADER_BYTES;
-                match decode(&Bytes::from(bad)) {
-                    Ok((_, read)) => assert!(read == plain && !header, "bit {bit} of {place:?}"),
+                match decode(&Bytes::from(corrupted)) {
+                    Ok((_, read)) => assert!(read == plain && !header, "bit {bit} of {position:?}"),
                     Err(error) => assert!(!error.to_string().is_empty()),
                 }
             }
@@ -385,7 +386,7 @@ mod tests {
 
     #[test]
     fn pieces_in_the_wrong_order_are_rejected() {
-        let pieces: Vec<_> = cut(&body(3 * PIECE_BYTES, 1), 99_999)
+        let pieces: Vec<_> = split_body(&body(3 * PIECE_BYTES, 1), 99_999)
             .iter()
             .map(|piece| piece.summary)
             .collect();
@@ -405,7 +406,7 @@ mod tests {
         stored.extend_from_slice(blake3::hash(b"hi").as_bytes());
         stored.extend_from_slice(b"hi");
         let (summary, plain) = decode(&Bytes::from(stored.clone())).expect("decodes");
-        assert_eq!((summary.place, plain.as_ref()), (PiecePosition::Whole, &b"hi"[..]));
+        assert_eq!((summary.position, plain.as_ref()), (PiecePosition::Whole, &b"hi"[..]));
         assert_eq!(encode(b"hi", PiecePosition::Whole).expect("small").record, stored);
         stored[0] = 2;
         assert_eq!(
@@ -436,7 +437,7 @@ mod tests {
         #[test]
         fn body_round_trips_for_any_write_size(len in 0_usize..1_200_000, step in 1_usize..400_000, seed: u32) {
             let body = body(len, seed);
-            let pieces = cut(&body, step);
+            let pieces = split_body(&body, step);
             let mut back = Vec::new();
             for piece in &pieces {
                 let (summary, plain) = decode(&piece.record).expect("decodes");

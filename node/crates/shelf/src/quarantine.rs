@@ -15,13 +15,13 @@ use crate::committer::Core;
 use crate::crashsafe;
 use crate::engine::Column;
 use crate::error::ShelfError;
-use crate::limits::PIECES_ASIDE_MAX;
+use crate::limits::QUARANTINED_PIECES_MAX;
 use crate::piece;
 
-const FOLDER: &str = "damaged";
+const QUARANTINE_DIR: &str = "damaged";
 
-fn folder(shelf: &Path) -> io::Result<PathBuf> {
-    let folder = shelf.join(FOLDER);
+fn ensure_quarantine_dir(shelf: &Path) -> io::Result<PathBuf> {
+    let folder = shelf.join(QUARANTINE_DIR);
     match fs::create_dir(&folder) {
         Ok(()) => crashsafe::sync_dir(shelf)?,
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
@@ -37,14 +37,14 @@ pub(crate) fn quarantine_blob(
     index: LogIndex,
     key: &[u8],
 ) -> Result<bool, ShelfError> {
-    let found = core.engine()?.get_unchecked(Column::Blob, key);
-    if matches!(&found, Ok(Some(record)) if *record == piece::lost()) {
+    let stored = core.engine()?.get_unchecked(Column::Blob, key);
+    if matches!(&stored, Ok(Some(record)) if *record == piece::lost()) {
         return Ok(false);
     }
     let Some(dir) = core.dir.get() else {
         return Ok(true);
     };
-    let saved = match found {
+    let saved = match stored {
         Ok(Some(damaged)) => save_piece(dir, replica, index, &damaged).map_err(|error| error.to_string()),
         Ok(None) => Ok(()),
         Err(error) => Err(error.to_string()),
@@ -57,8 +57,8 @@ pub(crate) fn quarantine_blob(
 
 /// Saves the damaged record of a piece that is about to be replaced.
 fn save_piece(shelf: &Path, replica: ReplicaId, index: LogIndex, record: &[u8]) -> io::Result<()> {
-    let folder = folder(shelf)?;
-    if fs::read_dir(&folder)?.count() >= PIECES_ASIDE_MAX {
+    let folder = ensure_quarantine_dir(shelf)?;
+    if fs::read_dir(&folder)?.count() >= QUARANTINED_PIECES_MAX {
         return Ok(());
     }
     crashsafe::write_file(&folder, &format!("piece-{replica}-{index}"), record)
@@ -67,13 +67,13 @@ fn save_piece(shelf: &Path, replica: ReplicaId, index: LogIndex, record: &[u8]) 
 /// Returns an unused path for a quarantined database.
 #[cfg(feature = "rocksdb")]
 pub(crate) fn path_for_database(shelf: &Path) -> io::Result<PathBuf> {
-    unused_path(&folder(shelf)?, "db")
+    unused_path(&ensure_quarantine_dir(shelf)?, "db")
 }
 
 /// Creates a folder for the files that are replaced while the shelf is opened.
 #[cfg(feature = "rocksdb")]
 pub(crate) fn make_folder_for_files(shelf: &Path) -> io::Result<PathBuf> {
-    let folder = folder(shelf)?;
+    let folder = ensure_quarantine_dir(shelf)?;
     let path = unused_path(&folder, "files")?;
     fs::create_dir(&path)?;
     crashsafe::sync_dir(&folder)?;
@@ -84,7 +84,7 @@ pub(crate) fn make_folder_for_files(shelf: &Path) -> io::Result<PathBuf> {
 #[cfg(feature = "rocksdb")]
 fn unused_path(folder: &Path, prefix: &str) -> io::Result<PathBuf> {
     let name = format!("{prefix}-{}", jiff::Timestamp::now().strftime("%Y-%m-%dT%H%M%SZ"));
-    let names = std::iter::once(name.clone()).chain((2_u32..).map(|again| format!("{name}-{again}")));
+    let names = std::iter::once(name.clone()).chain((2_u32..).map(|suffix| format!("{name}-{suffix}")));
     for path in names.map(|name| folder.join(name)) {
         if !path.try_exists()? {
             return Ok(path);

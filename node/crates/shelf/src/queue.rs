@@ -13,13 +13,13 @@ use mail_model::ReplicaId;
 pub(crate) struct QueueItem<T> {
     pub(crate) bytes: usize,
     /// Whether this is a vote.
-    pub(crate) urgent: bool,
+    pub(crate) is_urgent: bool,
     pub(crate) op: T,
 }
 
 struct ReplicaQueue<T> {
     waiting: VecDeque<QueueItem<T>>,
-    urgent: usize,
+    urgent_count: usize,
 }
 
 pub(crate) struct Queue<T> {
@@ -50,22 +50,22 @@ impl<T> Queue<T> {
         self.bytes
     }
 
-    pub(crate) fn push(&mut self, replica: ReplicaId, waiting: QueueItem<T>) {
+    pub(crate) fn push(&mut self, replica: ReplicaId, item: QueueItem<T>) {
         let sub_queue = self.sub_queues.entry(replica).or_insert_with(|| {
             self.round_robin.push_back(replica);
             ReplicaQueue {
                 waiting: VecDeque::new(),
-                urgent: 0,
+                urgent_count: 0,
             }
         });
-        self.bytes += waiting.bytes;
-        sub_queue.urgent += usize::from(waiting.urgent);
-        sub_queue.waiting.push_back(waiting);
+        self.bytes += item.bytes;
+        sub_queue.urgent_count += usize::from(item.is_urgent);
+        sub_queue.waiting.push_back(item);
     }
 
     /// Takes operations of at most `bytes_max` in total, but at least one unless the queue is empty.
     pub(crate) fn take(&mut self, bytes_max: usize) -> Vec<T> {
-        let mut taken = Selection {
+        let mut selection = Selection {
             ops: Vec::new(),
             bytes_left: bytes_max,
         };
@@ -73,41 +73,41 @@ impl<T> Queue<T> {
             while self
                 .sub_queues
                 .get(&replica)
-                .is_some_and(|sub_queue| sub_queue.urgent > 0)
+                .is_some_and(|sub_queue| sub_queue.urgent_count > 0)
             {
-                if !self.take_one(replica, &mut taken) {
-                    return taken.ops;
+                if !self.take_one(replica, &mut selection) {
+                    return selection.ops;
                 }
             }
         }
         while let Some(replica) = self.round_robin.front().copied() {
-            if !self.take_one(replica, &mut taken) {
+            if !self.take_one(replica, &mut selection) {
                 break;
             }
             if self.round_robin.front() == Some(&replica) {
                 self.round_robin.rotate_left(1);
             }
         }
-        taken.ops
+        selection.ops
     }
 
     /// Takes the oldest operation of one replica, unless it does not fit any more.
-    fn take_one(&mut self, replica: ReplicaId, taken: &mut Selection<T>) -> bool {
+    fn take_one(&mut self, replica: ReplicaId, selection: &mut Selection<T>) -> bool {
         let Some(sub_queue) = self.sub_queues.get_mut(&replica) else {
             return false;
         };
         let fits = sub_queue
             .waiting
             .front()
-            .is_some_and(|next| taken.ops.is_empty() || next.bytes <= taken.bytes_left);
+            .is_some_and(|next| selection.ops.is_empty() || next.bytes <= selection.bytes_left);
         if !fits {
             return false;
         }
         if let Some(next) = sub_queue.waiting.pop_front() {
-            sub_queue.urgent -= usize::from(next.urgent);
+            sub_queue.urgent_count -= usize::from(next.is_urgent);
             self.bytes -= next.bytes;
-            taken.bytes_left = taken.bytes_left.saturating_sub(next.bytes);
-            taken.ops.push(next.op);
+            selection.bytes_left = selection.bytes_left.saturating_sub(next.bytes);
+            selection.ops.push(next.op);
         }
         if sub_queue.waiting.is_empty() {
             self.sub_queues.remove(&replica);
@@ -128,7 +128,14 @@ mod tests {
 
     fn push(queue: &mut Queue<&'static str>, replica: u64, op: &'static str, bytes: usize) {
         let urgent = op.starts_with("vote");
-        queue.push(ReplicaId(replica), QueueItem { bytes, urgent, op });
+        queue.push(
+            ReplicaId(replica),
+            QueueItem {
+                bytes,
+                is_urgent: urgent,
+                op,
+            },
+        );
     }
 
     #[test]

@@ -160,10 +160,10 @@ pub(crate) struct ReplicaRecord {
 pub(crate) struct ScrubRow {
     /// Unix time in seconds.
     #[n(0)]
-    pub(crate) began: u64,
+    pub(crate) start_time: u64,
     /// Unix time in seconds; 0 while the scrub runs.
     #[n(1)]
-    pub(crate) ended: u64,
+    pub(crate) end_time: u64,
     /// The next position to read, as `scrub.rs` encodes it.
     #[cbor(n(2), with = "minicbor::bytes")]
     pub(crate) position: Vec<u8>,
@@ -207,17 +207,17 @@ mod tests {
     fn every_flipped_bit_is_detected() {
         let value = seal(b"key", b"body");
         for bit in 0..value.len() * 8 {
-            let mut bad = value.to_vec();
-            bad[bit / 8] ^= 1 << (bit % 8);
+            let mut corrupted = value.to_vec();
+            corrupted[bit / 8] ^= 1 << (bit % 8);
             assert!(
-                unseal(&label(), "read", b"key", &Bytes::from(bad)).is_err(),
+                unseal(&label(), "read", b"key", &Bytes::from(corrupted)).is_err(),
                 "bit {bit}"
             );
         }
     }
 
     #[test]
-    fn record_from_a_newer_program_is_not_classified_as_damage() {
+    fn record_from_a_newer_release_is_not_classified_as_damage() {
         let mut value = seal(b"key", b"body").to_vec();
         let mut class_of_version = |version| {
             value[0] = version;
@@ -250,8 +250,8 @@ mod tests {
             [0x84, 0x03, 0x02, 0x01, 0x41, 0x09]
         );
         let scrub = ScrubRow {
-            began: 1,
-            ended: 2,
+            start_time: 1,
+            end_time: 2,
             position: vec![3],
             rows: 4,
             bytes: 5,

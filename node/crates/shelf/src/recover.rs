@@ -75,16 +75,16 @@ impl Recovery<'_> {
 
     fn check_and_open(&self) -> Result<Recovered, ShelfError> {
         let inventory = Inventory::read(self.label, &self.database())?;
-        let older = self.older_than_recorded(&inventory)?;
-        if !open_rollback::create_links(self.dir, inventory.files.keys()).map_err(|error| self.io(&error))? {
-            return self.open_in_place(&inventory, older);
+        let staleness = self.older_than_recorded(&inventory)?;
+        if !open_rollback::create_links(self.dir, inventory.files.keys()).map_err(|error| self.io_error(&error))? {
+            return self.open_in_place(&inventory, staleness);
         }
-        let opened = self.open_from_memory(&inventory, older);
+        let opened = self.open_from_memory(&inventory, staleness);
         let cleaned_up = match &opened {
             Ok(_) => open_rollback::remove_links(self.dir),
             Err(_) => open_rollback::roll_back(self.dir),
         };
-        cleaned_up.map_err(|error| self.io(&error)).and(opened)
+        cleaned_up.map_err(|error| self.io_error(&error)).and(opened)
     }
 
     /// Compares the logs with their recorded lengths. If the state is older than recorded, returns the evidence as text.
@@ -103,18 +103,18 @@ impl Recovery<'_> {
     }
 
     /// Runs steps 3 and 4 of the table in the module documentation.
-    fn open_from_memory(&self, inventory: &Inventory, older: Option<String>) -> Result<Recovered, ShelfError> {
+    fn open_from_memory(&self, inventory: &Inventory, staleness: Option<String>) -> Result<Recovered, ShelfError> {
         let database = self.database();
         for log in &inventory.logs {
-            if !log.link(&database).map_err(|error| self.io(&error))? && inventory.is_torn(log) {
-                log.write(&database).map_err(|error| self.io(&error))?;
+            if !log.link(&database).map_err(|error| self.io_error(&error))? && inventory.is_torn(log) {
+                log.write(&database).map_err(|error| self.io_error(&error))?;
             }
         }
         let recovered = self.replay(inventory)?;
-        let written = self.expect_same_reading(inventory, &recovered.engine)?;
-        self.expect_blob_files(inventory, &written)?;
+        let new_manifest = self.verify_against_inventory(inventory, &recovered.engine)?;
+        self.verify_blob_files(inventory, &new_manifest)?;
         let (batch, acknowledged) = (recovered.batch, self.acknowledged);
-        match (inventory.first_torn_log(), older) {
+        match (inventory.first_torn_log(), staleness) {
             (Some(log), _) if batch < acknowledged => {
                 let name = &log.name;
                 let detail =
@@ -124,7 +124,7 @@ impl Recovery<'_> {
             // The high-water marks make the shelf doubtful. A new shelf that replaces a lost shelf also finds such marks, but has
             // no files to save.
             _ if batch < acknowledged && (batch > 0 || !self.was_clean_shutdown) => {
-                self.quarantine_replaced(inventory, &written)?;
+                self.quarantine_replaced(inventory, &new_manifest)?;
             }
             (_, Some(fault)) if batch >= acknowledged => return Err(ShelfError::damage(self.label, CHECK, fault)),
             _ => {}
@@ -132,19 +132,19 @@ impl Recovery<'_> {
         // RocksDB does not delete a link that its directory listing missed.
         for log in &inventory.logs {
             match fs::remove_file(database.join(&log.name)) {
-                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(self.io(&error)),
+                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(self.io_error(&error)),
                 _ => {}
             }
         }
-        crashsafe::sync_dir(&database).map_err(|error| self.io(&error))?;
+        crashsafe::sync_dir(&database).map_err(|error| self.io_error(&error))?;
         Ok(recovered)
     }
 
     /// Opens the database on a file system without hard links, where nothing can be rolled back.
-    fn open_in_place(&self, inventory: &Inventory, older: Option<String>) -> Result<Recovered, ShelfError> {
+    fn open_in_place(&self, inventory: &Inventory, staleness: Option<String>) -> Result<Recovered, ShelfError> {
         tracing::warn!(shelf = %self.label.name, "the file system has no hard links, so a misread opening cannot be rolled back");
         let database = self.database();
-        let cut_off = || {
+        let truncate_torn_logs = || {
             let folder = quarantine::make_folder_for_files(self.dir)?;
             for log in inventory.logs.iter().filter(|log| inventory.is_torn(log)) {
                 crashsafe::write_file(&folder, &log.name, &fs::read(database.join(&log.name))?)?;
@@ -153,13 +153,13 @@ impl Recovery<'_> {
             io::Result::Ok(())
         };
         if inventory.first_torn_log().is_some() {
-            cut_off().map_err(|error| self.io(&error))?;
+            truncate_torn_logs().map_err(|error| self.io_error(&error))?;
         }
         let mut recovered = self.replay(inventory)?;
         // Check twice, since our own read of the new manifest may be the misread.
-        let same = || self.expect_same_reading(inventory, &recovered.engine);
-        let doubt = match same().or_else(|_| same()) {
-            Ok(written) => self.expect_blob_files(inventory, &written).map(|()| older)?,
+        let verify = || self.verify_against_inventory(inventory, &recovered.engine);
+        let doubt = match verify().or_else(|_| verify()) {
+            Ok(new_manifest) => self.verify_blob_files(inventory, &new_manifest).map(|()| staleness)?,
             Err(error) => Some(error.to_string()),
         };
         if let Some(doubt) = doubt {
@@ -180,17 +180,17 @@ impl Recovery<'_> {
     }
 
     /// Fails unless RocksDB found the same tables and logs as we did, according to its new manifest. Returns that manifest.
-    fn expect_same_reading(&self, inventory: &Inventory, engine: &RocksEngine) -> Result<Manifest, ShelfError> {
-        let written = self.read_new_manifest()?;
+    fn verify_against_inventory(&self, inventory: &Inventory, engine: &RocksEngine) -> Result<Manifest, ShelfError> {
+        let new_manifest = self.read_new_manifest()?;
         let newest_log = inventory.logs.last().and_then(|log| Kind::Log.number(&log.name));
-        let difference = if !written.is_complete() {
+        let difference = if !new_manifest.is_complete() {
             "the new manifest does not read back"
-        } else if written.initial_tables != inventory.manifest.tables {
+        } else if new_manifest.initial_tables != inventory.manifest.tables {
             "RocksDB found other tables than the manifest names"
-        } else if Some(written.oldest_log()) <= newest_log || engine.last_sequence() < inventory.last_sequence {
+        } else if Some(new_manifest.oldest_log()) <= newest_log || engine.last_sequence() < inventory.last_sequence {
             "RocksDB did not replay all of the write-ahead log"
         } else {
-            return Ok(written);
+            return Ok(new_manifest);
         };
         Err(ShelfError::new(self.label, ErrorClass::Link, OPEN, difference))
     }
@@ -198,7 +198,7 @@ impl Recovery<'_> {
     /// Reads the intact prefix of the new manifest. A compaction may be appending to it.
     fn read_new_manifest(&self) -> Result<Manifest, ShelfError> {
         let database = self.database();
-        let read = |name: &str| disk_bytes::read(&database.join(name)).map_err(|error| self.io(&error));
+        let read = |name: &str| disk_bytes::read(&database.join(name)).map_err(|error| self.io_error(&error));
         let mut manifest = Manifest::default();
         if let Some(number) = database_files::current_manifest(&read(CURRENT)?) {
             // Damage before the last required edit shows up as an incomplete manifest.
@@ -212,12 +212,12 @@ impl Recovery<'_> {
     }
 
     /// Checks that the blob files exist and have the right size. RocksDB opens a blob file only when a body in it is read.
-    fn expect_blob_files(&self, inventory: &Inventory, written: &Manifest) -> Result<(), ShelfError> {
-        let wanted = &written.initial_blob_files;
-        let Some((number, fault)) = inventory.find_incomplete(Kind::Blobs, wanted) else {
+    fn verify_blob_files(&self, inventory: &Inventory, new_manifest: &Manifest) -> Result<(), ShelfError> {
+        let expected_sizes = &new_manifest.initial_blob_files;
+        let Some((number, fault)) = inventory.find_incomplete(Kind::Blobs, expected_sizes) else {
             return Ok(());
         };
-        let (size, path) = (wanted[&number], self.database().join(Kind::Blobs.name(number)));
+        let (size, path) = (expected_sizes[&number], self.database().join(Kind::Blobs.name(number)));
         let path = path.display();
         let detail = format_args!(
             "{fault} (to go on without the message bodies that it lacks, as the node's user: truncate -s {size} {path})"
@@ -226,33 +226,33 @@ impl Recovery<'_> {
     }
 
     /// Quarantines the files that are not part of the opened database: the old logs, and tables that the manifest does not name.
-    fn quarantine_replaced(&self, inventory: &Inventory, written: &Manifest) -> Result<(), ShelfError> {
+    fn quarantine_replaced(&self, inventory: &Inventory, new_manifest: &Manifest) -> Result<(), ShelfError> {
         let is_live = |name: &str| {
             let table = Kind::Table
                 .number(name)
-                .and_then(|number| written.initial_tables.get(&number));
+                .and_then(|number| new_manifest.initial_tables.get(&number));
             let blobs = Kind::Blobs
                 .number(name)
-                .and_then(|number| written.initial_blob_files.get(&number));
+                .and_then(|number| new_manifest.initial_blob_files.get(&number));
             table.or(blobs).is_some()
         };
         let link_replaced = || {
             let (from, to) = (
-                self.dir.join(open_rollback::BEFORE),
+                self.dir.join(open_rollback::ROLLBACK_DIR),
                 quarantine::make_folder_for_files(self.dir)?,
             );
             let mut replaced = inventory.files.keys().filter(|name| !is_live(name));
             replaced.try_for_each(|name| fs::hard_link(from.join(name), to.join(name)))?;
             crashsafe::sync_dir(&to)
         };
-        link_replaced().map_err(|error| self.io(&error))
+        link_replaced().map_err(|error| self.io_error(&error))
     }
 
     fn database(&self) -> PathBuf {
         self.dir.join(DATABASE)
     }
 
-    fn io(&self, error: &io::Error) -> ShelfError {
+    fn io_error(&self, error: &io::Error) -> ShelfError {
         ShelfError::directory_io(self.label, OPEN, self.dir, error)
     }
 }

@@ -29,7 +29,7 @@ use crate::quarantine;
 use crate::record;
 use crate::rocks_engine::{self, RocksEngine, SharedPool};
 
-pub(crate) const NEW: &str = "db.new";
+pub(crate) const NEW_DATABASE: &str = "db.new";
 
 /// Quarantines the database of a closed shelf, and replaces it with an empty database. The next opening is trusted and has no
 /// replicas. Returns the new path of the old database. Blocks.
@@ -41,18 +41,18 @@ pub fn renew(config: &ShelfConfig, pool: &SharedPool) -> Result<PathBuf, ShelfEr
     const RENEW: &str = "renew shelf";
     let label = ShelfLabel::new(&config.name, config.epoch);
     let io = |error: io::Error| ShelfError::io(&label, RENEW, config.dir.display(), &error);
-    let found = identity::check(&label, &config.dir, config.cluster, config.node)?;
+    let shelf_identity = identity::check(&label, &config.dir, config.cluster, config.node)?;
     let _lock = identity::lock(&label, &config.dir)?;
     level::check(&label, &config.dir, config.max_level)?;
     open_rollback::recover(&config.dir)
         .and_then(|()| finish_interrupted(&config.dir))
         .map_err(io)?;
 
-    let mark = high_water::highest_mark(&label, found.shelf, config.mark_locations());
+    let mark = high_water::highest_mark(&label, shelf_identity.shelf, config.mark_locations());
     let recorded = mark.max(clean_stop::read(&label, &config.dir)?).unwrap_or(0);
-    let first = (recorded / RENEWAL_BATCHES + 1) * RENEWAL_BATCHES;
-    create_database(&label, &config.dir.join(NEW), first, pool)?;
-    clean_stop::write(&label, &config.dir, first)?;
+    let first_batch = (recorded / RENEWAL_BATCHES + 1) * RENEWAL_BATCHES;
+    create_database(&label, &config.dir.join(NEW_DATABASE), first_batch, pool)?;
+    clean_stop::write(&label, &config.dir, first_batch)?;
 
     let old = quarantine::path_for_database(&config.dir).map_err(io)?;
     crashsafe::move_to(&config.dir.join(DATABASE), &old).map_err(io)?;
@@ -63,7 +63,7 @@ pub fn renew(config: &ShelfConfig, pool: &SharedPool) -> Result<PathBuf, ShelfEr
 
 /// Completes an interrupted renewal that had already moved the old database.
 pub(crate) fn finish_interrupted(shelf: &Path) -> io::Result<()> {
-    let (new, database) = (shelf.join(NEW), shelf.join(DATABASE));
+    let (new, database) = (shelf.join(NEW_DATABASE), shelf.join(DATABASE));
     if new.try_exists()? && !database.try_exists()? {
         crashsafe::rename(shelf, &new, &database)?;
     }

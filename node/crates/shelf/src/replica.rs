@@ -46,9 +46,9 @@ pub(crate) struct Inner {
     pub(crate) generation: Generation,
     pub(crate) tail: Tail,
     /// Number of the last operation queued.
-    pub(crate) queued: u64,
+    pub(crate) last_queued_op: u64,
     /// Number of the last operation written.
-    pub(crate) written: u64,
+    pub(crate) last_written_op: u64,
     pub(crate) purged: Option<(LogIndex, Bytes)>,
     /// The last entry, unless all entries are purged or truncated.
     pub(crate) last: Option<LogIndex>,
@@ -62,7 +62,7 @@ pub(crate) struct Inner {
 
 impl Inner {
     /// The index that must be appended next, if known.
-    fn next(&self) -> Option<LogIndex> {
+    fn next_index(&self) -> Option<LogIndex> {
         let purged = self.purged.as_ref().map(|(upto, _)| *upto);
         self.last
             .max(purged)
@@ -71,7 +71,7 @@ impl Inner {
     }
 
     /// First index that was not purged.
-    pub(crate) fn first(&self) -> LogIndex {
+    pub(crate) fn first_index(&self) -> LogIndex {
         self.purged
             .as_ref()
             .map_or(LogIndex(0), |(upto, _)| LogIndex(upto.0.saturating_add(1)))
@@ -82,7 +82,7 @@ impl Inner {
         let Some(last) = self.last else {
             return LogIndex(0)..LogIndex(0);
         };
-        range.start.max(self.first())..range.end.min(LogIndex(last.0.saturating_add(1)))
+        range.start.max(self.first_index())..range.end.min(LogIndex(last.0.saturating_add(1)))
     }
 }
 
@@ -129,8 +129,8 @@ impl Replica {
     /// Records that operation `number` and all before it are written.
     pub(crate) fn mark_written(&self, number: u64) {
         let mut inner = self.lock();
-        inner.written = inner.written.max(number);
-        let written = inner.written;
+        inner.last_written_op = inner.last_written_op.max(number);
+        let written = inner.last_written_op;
         inner.tail.evict(written);
         self.changed.notify_all();
     }
@@ -207,15 +207,17 @@ impl ReplicaStore {
             // There is nothing to write, but the callback must still come after those of earlier operations.
             return self.queue(Op::Append(entries), Some(done), |_, _| Ok(()));
         }
-        let for_tail = entries.clone();
+        let tail_entries = entries.clone();
         self.queue(Op::Append(entries), Some(done), move |inner, number| {
-            let mut next = inner.next();
-            for entry in &for_tail {
+            let mut next = inner.next_index();
+            for entry in &tail_entries {
                 check_entry(entry, next)?;
                 next = entry.index.0.checked_add(1).map(LogIndex);
             }
-            inner.last = for_tail.last().map(|entry| entry.index);
-            for_tail.into_iter().for_each(|entry| inner.tail.push(entry, number));
+            inner.last = tail_entries.last().map(|entry| entry.index);
+            tail_entries
+                .into_iter()
+                .for_each(|entry| inner.tail.push(entry, number));
             Ok(())
         });
     }
@@ -228,7 +230,7 @@ impl ReplicaStore {
             }
             inner.log_edits += 1;
             inner.tail.truncate_after(after);
-            let first = inner.first();
+            let first = inner.first_index();
             inner.last = inner.last.min(after).filter(|last| *last >= first);
             Ok(())
         });
@@ -239,7 +241,11 @@ impl ReplicaStore {
     pub fn purge(&self, upto: LogIndex, marker: Bytes, done: Completion) {
         let stored_marker = marker.clone();
         self.queue(Op::Purge { upto, marker }, Some(done), move |inner, _| {
-            if inner.purged.as_ref().is_some_and(|(before, _)| *before > upto) {
+            if inner
+                .purged
+                .as_ref()
+                .is_some_and(|(purged_upto, _)| *purged_upto > upto)
+            {
                 return Err(format!("purge up to {} below the purge marker", upto.0));
             }
             inner.log_edits += 1;
@@ -256,12 +262,12 @@ impl ReplicaStore {
     /// When the log cannot be read.
     pub fn has_freed_blobs(&self, upto: LogIndex) -> Result<bool, ShelfError> {
         let range = Prefix::new(self.replica.id, self.replica.generation()).freed_through(upto);
-        let mut any = false;
+        let mut has_freed = false;
         self.core.engine()?.snapshot()?.scan(Column::Log, &range, &mut |_, _| {
-            any = true;
+            has_freed = true;
             ControlFlow::Break(())
         })?;
-        Ok(any)
+        Ok(has_freed)
     }
 
     /// Stores the vote. [`ReplicaStore::vote`] returns it immediately, but it is durable only once `done` reports success.
@@ -288,7 +294,7 @@ impl ReplicaStore {
     ) {
         let refused = {
             let mut inner = self.replica.lock();
-            let number = inner.queued + 1;
+            let number = inner.last_queued_op + 1;
             let checked = if inner.retired {
                 Err("the replica is retired".to_owned())
             } else {
@@ -296,12 +302,12 @@ impl ReplicaStore {
             };
             match checked {
                 Ok(()) => {
-                    inner.queued = number;
+                    inner.last_queued_op = number;
                     let queued = QueuedOp {
                         replica: self.replica.clone(),
                         number,
                         op,
-                        done,
+                        completion: done,
                     };
                     self.core.enqueue(queued).err()
                 }
@@ -338,7 +344,7 @@ impl ReplicaStore {
     /// When the last entry cannot be read.
     pub fn bounds(&self) -> Result<LogBounds, ShelfError> {
         loop {
-            let (purged, last, cuts) = {
+            let (purged, last, log_edits) = {
                 let inner = self.replica.lock();
                 (inner.purged.clone(), inner.last, inner.log_edits)
             };
@@ -352,7 +358,7 @@ impl ReplicaStore {
                     last: Some((last, entry.head)),
                 });
             }
-            if self.replica.lock().log_edits == cuts {
+            if self.replica.lock().log_edits == log_edits {
                 let detail = format_args!("replica {}: entry {} is missing", self.replica.id.0, last.0);
                 return Err(ShelfError::damage(&self.core.label, "read log", detail));
             }
@@ -411,7 +417,7 @@ impl ReplicaStore {
         let engine = self.core.engine()?;
         loop {
             let (mut found, generation) = {
-                let inner = self.wait_switched()?;
+                let inner = self.wait_for_install()?;
                 let found: Vec<_> = indexes
                     .iter()
                     .map(|index| inner.tail.get(*index)?.blob.clone())
@@ -419,10 +425,10 @@ impl ReplicaStore {
                 (found, inner.generation)
             };
             let prefix = Prefix::new(self.replica.id, generation);
-            let missing: Vec<_> = (0..found.len()).filter(|at| found[*at].is_none()).collect();
-            let keys: Vec<_> = missing.iter().map(|at| prefix.blob(indexes[*at])).collect();
-            for (at, value) in missing.into_iter().zip(engine.multi_get(Column::Blob, &keys)?) {
-                found[at] = value;
+            let missing: Vec<_> = (0..found.len()).filter(|position| found[*position].is_none()).collect();
+            let keys: Vec<_> = missing.iter().map(|position| prefix.blob(indexes[*position])).collect();
+            for (position, value) in missing.into_iter().zip(engine.multi_get(Column::Blob, &keys)?) {
+                found[position] = value;
             }
             // An install may have moved the blobs during the read.
             if self.replica.is_current(generation) {
@@ -480,7 +486,7 @@ impl ReplicaStore {
     pub fn state_view(&self) -> Result<StateView, ShelfError> {
         let engine = self.core.engine()?;
         loop {
-            let generation = self.wait_switched()?.generation;
+            let generation = self.wait_for_install()?.generation;
             let version = self.replica.cache.version();
             let snapshot = engine.snapshot()?;
             if !self.replica.is_current(generation) {
@@ -502,8 +508,8 @@ impl ReplicaStore {
     pub fn memory_view(&self) -> Option<StateView> {
         self.core.check().ok()?;
         let version = self.replica.cache.version()?;
-        let nothing = Arc::new(NotInMemory(self.core.label.clone()));
-        let view = StateView::new(nothing, Prefix::new(self.replica.id, self.replica.generation()));
+        let empty_snapshot = Arc::new(NotInMemory(self.core.label.clone()));
+        let view = StateView::new(empty_snapshot, Prefix::new(self.replica.id, self.replica.generation()));
         Some(view.with_cache(self.replica.clone(), version))
     }
 
@@ -516,11 +522,14 @@ impl ReplicaStore {
         loop {
             self.core.check()?;
             // An entry that is not in the tail is written, truncated or purged. For a purged one, wait for the queued operations.
-            let op = inner
-                .tail
-                .op_of(index)
-                .unwrap_or_else(|| if inner.first() > index { inner.queued } else { 0 });
-            if inner.written >= op {
+            let op = inner.tail.op_of(index).unwrap_or_else(|| {
+                if inner.first_index() > index {
+                    inner.last_queued_op
+                } else {
+                    0
+                }
+            });
+            if inner.last_written_op >= op {
                 return Ok(());
             }
             self.replica.changed.wait(&mut inner);
@@ -528,7 +537,7 @@ impl ReplicaStore {
     }
 
     /// Waits while an install is being written.
-    fn wait_switched(&self) -> Result<MutexGuard<'_, Inner>, ShelfError> {
+    fn wait_for_install(&self) -> Result<MutexGuard<'_, Inner>, ShelfError> {
         let mut inner = self.replica.lock();
         while inner.is_switching {
             self.core.check()?;
@@ -542,15 +551,15 @@ impl ReplicaStore {
     #[must_use]
     pub fn lock_state(&self) -> StateGuard<'_> {
         StateGuard {
-            _changing: self.replica.state_lock.lock(),
+            _guard: self.replica.state_lock.lock(),
         }
     }
 
     /// Waits until everything queued so far is written. Blocks.
     pub(crate) fn wait_drained(&self) -> Result<(), ShelfError> {
         let mut inner = self.replica.lock();
-        let queued = inner.queued;
-        while inner.written < queued {
+        let queued = inner.last_queued_op;
+        while inner.last_written_op < queued {
             self.core.check()?;
             self.replica.changed.wait(&mut inner);
         }
@@ -574,7 +583,7 @@ impl ReplicaStore {
 
 /// A lock guard that permits changing the applied state of a replica.
 pub struct StateGuard<'s> {
-    _changing: MutexGuard<'s, ()>,
+    _guard: MutexGuard<'s, ()>,
 }
 
 fn check_entry(entry: &LogEntry, next: Option<LogIndex>) -> Result<(), String> {

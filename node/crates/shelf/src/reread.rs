@@ -24,7 +24,7 @@ use crate::committer::Core;
 use crate::engine::{Batch, Column, Engine, EngineSnapshot, KeyRange, RowVisitor};
 use crate::error::{ErrorClass, ShelfError};
 use crate::incident::Reread;
-use crate::limits::{FORGET_WITHIN, REREAD_PAUSE, REREADS_MAX};
+use crate::limits::{CACHE_EVICTION_TIMEOUT, REREAD_DELAY, REREADS_MAX};
 use crate::mismatch::Mismatch;
 
 /// An engine that retries failed reads.
@@ -49,37 +49,37 @@ impl RereadEngine {
     /// Visits the rows of a range with `scan`. After a failure, restarts it after the last visited row.
     fn scan_with_retry(
         &self,
-        (column, range, cut): (Column, &KeyRange, ShrinkRange),
+        (column, range, shrink): (Column, &KeyRange, ShrinkRange),
         visit: &mut RowVisitor<'_>,
         scan: impl Fn(&KeyRange, &mut RowVisitor<'_>) -> Result<(), ShelfError>,
         multi_get: impl Fn(&[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError>,
     ) -> Result<(), ShelfError> {
-        let mut reading = self.retry_state(column);
-        let mut left = range.clone();
-        let mut last = Vec::new();
+        let mut retry = self.retry_state(column);
+        let mut remaining = range.clone();
+        let mut last_key = Vec::new();
         loop {
             let mut visited = false;
-            let outcome = scan(&left, &mut |key, value| {
+            let outcome = scan(&remaining, &mut |key, value| {
                 visited = true;
-                last.clear();
-                last.extend_from_slice(key);
+                last_key.clear();
+                last_key.extend_from_slice(key);
                 visit(key, value)
             });
             if visited {
-                reading.record_success();
-                cut(&mut left, &last);
+                retry.record_success();
+                shrink(&mut remaining, &last_key);
             }
             match outcome {
                 Ok(()) => {
-                    reading.record_success();
+                    retry.record_success();
                     return Ok(());
                 }
                 Err(error) => {
                     let is_header = blob_header::may_be_misread(&error);
-                    reading.record_failure(error)?;
+                    retry.record_failure(error)?;
                     if is_header {
                         // The next scan shows whether this has helped.
-                        let _ = multi_get(&[blob_header::first_key(&left, &scan)]);
+                        let _ = multi_get(&[blob_header::first_key(&remaining, &scan)]);
                     }
                 }
             }
@@ -107,20 +107,20 @@ impl RereadEngine {
     fn drop_cache_on_mismatch<T>(&self, written: Result<T, ShelfError>) -> Result<T, ShelfError> {
         written.inspect_err(|error| {
             if Mismatch::from_error(error).is_some() {
-                self.engine.drop_page_cache(error.file(), FORGET_WITHIN);
+                self.engine.drop_page_cache(error.file(), CACHE_EVICTION_TIMEOUT);
             }
         })
     }
 
     fn with_retry<T>(&self, column: Column, mut read: impl FnMut() -> Result<T, ShelfError>) -> Result<T, ShelfError> {
-        let mut reading = self.retry_state(column);
+        let mut retry = self.retry_state(column);
         loop {
             match read() {
                 Ok(answer) => {
-                    reading.record_success();
+                    retry.record_success();
                     return Ok(answer);
                 }
-                Err(error) => reading.record_failure(error)?,
+                Err(error) => retry.record_failure(error)?,
             }
         }
     }
@@ -129,12 +129,12 @@ impl RereadEngine {
 /// Shrinks a range to exclude the keys up to the last visited one.
 type ShrinkRange = fn(&mut KeyRange, &[u8]);
 
-fn shrink_front(left: &mut KeyRange, last: &[u8]) {
-    left.from = [last, &[0]].concat();
+fn shrink_front(remaining: &mut KeyRange, last: &[u8]) {
+    remaining.from = [last, &[0]].concat();
 }
 
-fn shrink_back(left: &mut KeyRange, last: &[u8]) {
-    left.to = Some(last.to_vec());
+fn shrink_back(remaining: &mut KeyRange, last: &[u8]) {
+    remaining.to = Some(last.to_vec());
 }
 
 /// The retry state of one read.
@@ -182,8 +182,8 @@ impl RetryState<'_> {
         }
         if let Some(core) = self.engine.core.upgrade() {
             core.check()?;
-            self.engine.engine.drop_page_cache(error.file(), FORGET_WITHIN);
-            core.pause(REREAD_PAUSE * 5_u32.pow(self.failures - 1));
+            self.engine.engine.drop_page_cache(error.file(), CACHE_EVICTION_TIMEOUT);
+            core.pause(REREAD_DELAY * 5_u32.pow(self.failures - 1));
         }
         self.first_error.get_or_insert(error);
         Ok(())
@@ -196,9 +196,9 @@ impl RetryState<'_> {
     }
 
     fn handle_final_error(&self, error: ShelfError) -> ShelfError {
-        let is_needed = matches!(self.column, Column::Log | Column::State) || error.class() == ErrorClass::Link;
+        let is_fatal = matches!(self.column, Column::Log | Column::State) || error.class() == ErrorClass::Link;
         match self.engine.core.upgrade() {
-            Some(core) if is_needed => core.handle_read_error(error),
+            Some(core) if is_fatal => core.handle_read_error(error),
             _ => error,
         }
     }
@@ -254,7 +254,8 @@ impl Engine for RereadEngine {
     }
 
     fn scan_uncached(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        let scan = |left: &KeyRange, visit: &mut RowVisitor<'_>| self.engine.scan_uncached(column, left, visit);
+        let scan =
+            |remaining: &KeyRange, visit: &mut RowVisitor<'_>| self.engine.scan_uncached(column, remaining, visit);
         let multi_get = |keys: &[Vec<u8>]| self.engine.multi_get(column, keys);
         self.scan_with_retry((column, range, shrink_front), visit, scan, multi_get)
     }
@@ -294,14 +295,15 @@ impl EngineSnapshot for RereadSnapshot {
     }
 
     fn scan(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        let scan = |left: &KeyRange, visit: &mut RowVisitor<'_>| self.snapshot.scan(column, left, visit);
+        let scan = |remaining: &KeyRange, visit: &mut RowVisitor<'_>| self.snapshot.scan(column, remaining, visit);
         let multi_get = |keys: &[Vec<u8>]| self.snapshot.multi_get(column, keys);
         self.engine
             .scan_with_retry((column, range, shrink_front), visit, scan, multi_get)
     }
 
     fn scan_reverse(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        let scan = |left: &KeyRange, visit: &mut RowVisitor<'_>| self.snapshot.scan_reverse(column, left, visit);
+        let scan =
+            |remaining: &KeyRange, visit: &mut RowVisitor<'_>| self.snapshot.scan_reverse(column, remaining, visit);
         let multi_get = |keys: &[Vec<u8>]| self.snapshot.multi_get(column, keys);
         self.engine
             .scan_with_retry((column, range, shrink_back), visit, scan, multi_get)

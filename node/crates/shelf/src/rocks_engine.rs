@@ -29,7 +29,7 @@ use crate::engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, Ro
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::identity::ShelfLock;
 use crate::level;
-use crate::limits::{BACKGROUND_FLUSHES, BACKGROUND_JOBS, RECLAIM_EVERY};
+use crate::limits::{BACKGROUND_FLUSHES, BACKGROUND_JOBS, RECLAIM_INTERVAL};
 use crate::log_lengths::LengthRecorder;
 use crate::rocks_options::{columns, database_options, memtables};
 use crate::rocks_snapshot::RocksSnapshot;
@@ -150,7 +150,7 @@ impl RocksEngine {
                 }
             }
         }
-        let _until_written = self.blob_files.before_write(batch);
+        let _copy_guard = self.blob_files.before_write(batch);
         self.db
             .write_opt(rows, options)
             .map_err(|error| self.error("write batch", &error))
@@ -195,7 +195,7 @@ impl Engine for RocksEngine {
         // Blobs that bypassed the write-ahead log are recorded only in the manifest.
         self.owner
             .as_ref()
-            .map_or(Ok(()), |home| home.lengths.record_manifest())
+            .map_or(Ok(()), |owner| owner.lengths.record_manifest())
     }
 
     fn sync(&self) -> Result<(), ShelfError> {
@@ -231,7 +231,7 @@ impl Engine for RocksEngine {
     fn level_at_open(&self) -> LevelMark {
         self.owner
             .as_ref()
-            .map_or_else(LevelMark::default, |home| home.level.clone())
+            .map_or_else(LevelMark::default, |owner| owner.level.clone())
     }
 
     fn write_level(&self, mark: &LevelMark) -> Result<(), ShelfError> {
@@ -264,15 +264,15 @@ impl Engine for RocksEngine {
     }
 
     fn reclaim(&self) -> Result<bool, ShelfError> {
-        let Some(mut reclaimed) = self.last_reclaim.try_lock() else {
+        let Some(mut last_reclaim) = self.last_reclaim.try_lock() else {
             return Ok(false);
         };
-        if reclaimed.is_some_and(|at| at.elapsed() < RECLAIM_EVERY) {
+        if last_reclaim.is_some_and(|at| at.elapsed() < RECLAIM_INTERVAL) {
             return Ok(false);
         }
         // RocksDB automatically compacts a table that is mostly deletions, once it is flushed.
         self.flush_blob_column()?;
-        *reclaimed = Some(Instant::now());
+        *last_reclaim = Some(Instant::now());
         Ok(true)
     }
 
@@ -310,7 +310,7 @@ pub(crate) mod tests {
     use crate::limits::{BLOB_WRITE_BUFFER_BYTES, PIECE_BYTES};
 
     /// An empty database, open, and its directory.
-    pub(crate) fn scratch() -> (tempfile::TempDir, RocksEngine) {
+    pub(crate) fn temp_engine() -> (tempfile::TempDir, RocksEngine) {
         let dir = tempfile::tempdir().expect("temporary directory");
         let (label, pool) = (ShelfLabel::new("s", 1), SharedPool::new(1, 1 << 20).expect("pool"));
         create(&label, dir.path(), &pool).expect("created");
@@ -345,7 +345,7 @@ pub(crate) mod tests {
 
     #[test]
     fn deleted_bodies_count_as_garbage_without_any_further_write() {
-        let (_dir, engine) = scratch();
+        let (_dir, engine) = temp_engine();
         let mut batch = Batch::new();
         (0..4_u8).for_each(|body| batch.put(Column::Blob, [body], vec![body; 64 << 10]));
         engine.write(&batch).expect("written");
@@ -358,12 +358,12 @@ pub(crate) mod tests {
             .db
             .wait_for_compact(&rocksdb::WaitForCompactOptions::default())
             .expect("compacted");
-        assert_eq!(engine.blob_files.usage().expect("told").garbage / (64 << 10), 3);
+        assert_eq!(engine.blob_files.usage().expect("told").garbage_bytes / (64 << 10), 3);
     }
 
     #[test]
     fn deleted_bodies_of_one_write_buffer_count_as_garbage_among_many_new_ones() {
-        let (_dir, engine) = scratch();
+        let (_dir, engine) = temp_engine();
         let pieces = u16::try_from(BLOB_WRITE_BUFFER_BYTES / PIECE_BYTES).expect("some hundreds");
         let mut batch = Batch::new();
         (0..=pieces).for_each(|piece| batch.put(Column::Blob, piece.to_be_bytes(), vec![1; 1_000]));
@@ -376,7 +376,7 @@ pub(crate) mod tests {
         engine.flush_blobs().expect("flushed");
         let compacted = engine.db.wait_for_compact(&rocksdb::WaitForCompactOptions::default());
         compacted.expect("compacted");
-        assert!(engine.blob_files.usage().expect("told").garbage >= u64::from(pieces) * 1_000);
+        assert!(engine.blob_files.usage().expect("told").garbage_bytes >= u64::from(pieces) * 1_000);
     }
 
     #[test]
@@ -391,19 +391,19 @@ pub(crate) mod tests {
         engine.write(&batch).expect("written");
         let blobs = family(&label, &engine.db, Column::Blob).expect("there");
         engine.db.flush_cf(blobs).expect("flushed");
-        let held = || {
+        let live_blob_bytes = || {
             engine
                 .db
                 .property_int_value_cf(blobs, "rocksdb.live-blob-file-size")
                 .expect("asked")
         };
-        assert!(held() > Some(8 * (64 << 10)));
+        assert!(live_blob_bytes() > Some(8 * (64 << 10)));
         let deleted = KeyRange::new([0], [8]);
         let mut batch = Batch::new();
         batch.delete_range(Column::Blob, [0], [8]);
         engine.write(&batch).expect("written");
         engine.reclaim_range(&deleted);
-        assert_eq!(held(), Some(0));
+        assert_eq!(live_blob_bytes(), Some(0));
     }
 
     #[test]

@@ -7,7 +7,7 @@ use rocksdb::{
 use crate::engine::Column;
 use crate::error::{ShelfError, ShelfLabel};
 use crate::limits::{
-    BACKGROUND_JOBS, BLOB_FILE_BYTES, BLOB_WRITE_BUFFER_BYTES, DELETIONS_TOGETHER, MEMTABLE_BYTES_MAX,
+    BACKGROUND_JOBS, BLOB_FILE_BYTES, BLOB_WRITE_BUFFER_BYTES, COMPACTION_TRIGGER_DELETIONS, MEMTABLE_BYTES_MAX,
     MEMTABLE_FILTER_BYTES, OPEN_FILES_MAX, WAL_BYTES_MAX, WRITE_BUFFER_BYTES,
 };
 use crate::rocks_engine::SharedPool;
@@ -69,11 +69,11 @@ pub(crate) fn database_options(
 pub(crate) fn columns(label: &ShelfLabel, pool: &SharedPool) -> Result<Vec<ColumnFamilyDescriptor>, ShelfError> {
     // RocksDB requires its default column family; nothing is stored in it.
     let default = ColumnFamilyDescriptor::new("default", Options::default());
-    let ours = Column::ALL.iter().map(|column| {
+    let shelf_columns = Column::ALL.iter().map(|column| {
         let options = column_options(*column, pool).map_err(|error| ShelfError::rocks(label, "set options", &error))?;
         Ok(ColumnFamilyDescriptor::new(column.name(), options))
     });
-    std::iter::once(Ok(default)).chain(ours).collect()
+    std::iter::once(Ok(default)).chain(shelf_columns).collect()
 }
 
 fn column_options(column: Column, pool: &SharedPool) -> Result<Options, rocksdb::Error> {
@@ -100,7 +100,11 @@ fn column_options(column: Column, pool: &SharedPool) -> Result<Options, rocksdb:
         options.set_blob_compression_type(DBCompressionType::None);
         // Deletions free no space until they are compacted with the rows they delete, and a full shelf triggers no other
         // compaction.
-        options.add_compact_on_deletion_collector_factory(DELETIONS_TOGETHER, DELETIONS_TOGETHER, 0.75);
+        options.add_compact_on_deletion_collector_factory(
+            COMPACTION_TRIGGER_DELETIONS,
+            COMPACTION_TRIGGER_DELETIONS,
+            0.75,
+        );
         // A compaction that hits a damaged body would stop all writes. `blob_garbage.rs` collects the garbage instead.
         options.set_enable_blob_gc(false);
     }
@@ -184,18 +188,18 @@ mod tests {
     }
 
     /// Asserts that one section of the OPTIONS file has these lines.
-    fn assert_has(options: &str, section: &str, wanted: &[&str]) {
+    fn assert_has(options: &str, section: &str, expected: &[&str]) {
         let (_, lines) = options.split_once(&format!("[{section}]")).expect("it is there");
         let lines: Vec<_> = lines.lines().skip(1).map(str::trim).collect();
         let lines = lines.split(|line| line.starts_with('[')).next().unwrap_or_default();
-        let missing: Vec<_> = wanted.iter().filter(|wanted| !lines.contains(wanted)).collect();
+        let missing: Vec<_> = expected.iter().filter(|expected| !lines.contains(expected)).collect();
         assert!(missing.is_empty(), "{section} lacks {missing:?}: {lines:#?}");
     }
 
     #[test]
     fn safety_critical_options_are_in_effect() {
         let options = options_in_use();
-        let of_database = [
+        let database_lines = [
             "max_bgerror_resume_count=0",
             "file_checksum_gen_factory=FileChecksumGenCrc32cFactory",
             "paranoid_checks=true",
@@ -209,15 +213,15 @@ mod tests {
             "track_and_verify_wals=true",
             "max_total_wal_size=268435456",
         ];
-        assert_has(&options, "DBOptions", &of_database);
-        let of_blobs = [
+        assert_has(&options, "DBOptions", &database_lines);
+        let blob_lines = [
             "enable_blob_files=true",
             "min_blob_size=0",
             "blob_compression_type=kNoCompression",
             "write_buffer_size=67108864",
             "enable_blob_garbage_collection=false",
         ];
-        assert_has(&options, "CFOptions \"blob\"", &of_blobs);
+        assert_has(&options, "CFOptions \"blob\"", &blob_lines);
     }
 
     #[test]
@@ -228,17 +232,17 @@ mod tests {
     /// After a downgrade, an older RocksDB reads these files, and it reports unknown features as damage. So change a value here
     /// only if the oldest release that a downgrade may return to can read the result.
     #[test]
-    fn file_format_options_stay_compatible_with_older_programs() {
+    fn file_format_options_stay_compatible_with_older_releases() {
         let options = options_in_use();
         // Another RocksDB version may have new options that change the file formats. Add those options to the lists above.
         assert_has(&options, "Version", &["rocksdb_version=11.8.1"]);
         assert_has(&options, "DBOptions", DATABASE_FORMAT_OPTIONS);
         for column in Column::ALL {
             let name = column.name();
-            let of_column = format!("CFOptions \"{name}\"");
-            assert_has(&options, &of_column, COLUMN_FORMAT_OPTIONS);
+            let section = format!("CFOptions \"{name}\"");
+            assert_has(&options, &section, COLUMN_FORMAT_OPTIONS);
             let has_blob_files = format!("enable_blob_files={}", column == Column::Blob);
-            assert_has(&options, &of_column, &[&has_blob_files]);
+            assert_has(&options, &section, &[&has_blob_files]);
             assert_has(
                 &options,
                 &format!("TableOptions/BlockBasedTable \"{name}\""),

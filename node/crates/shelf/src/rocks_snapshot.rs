@@ -46,7 +46,7 @@ struct Page {
     /// The end offsets of each row's key and value.
     rows: Vec<(usize, usize)>,
     /// Whether the range continues after this page, or the error for the next row.
-    more: Result<bool, ShelfError>,
+    has_more: Result<bool, ShelfError>,
 }
 
 impl Page {
@@ -71,7 +71,7 @@ impl Page {
 #[derive(Default)]
 struct Exchange {
     request: Option<Request>,
-    answer: Option<Result<Response, ShelfError>>,
+    response: Option<Result<Response, ShelfError>>,
 }
 
 type Reader = Pin<Box<dyn Future<Output = ()> + Send>>;
@@ -87,7 +87,7 @@ impl RocksSnapshot {
         let exchange = Arc::new(Mutex::new(Exchange::default()));
         let mut reader: Reader = Box::pin(serve(label.clone(), db, exchange.clone()));
         // The first poll takes the snapshot, and then waits for requests.
-        let _waits = reader.as_mut().poll(&mut Context::from_waker(Waker::noop()));
+        let _pending = reader.as_mut().poll(&mut Context::from_waker(Waker::noop()));
         Self {
             label,
             exchange,
@@ -98,12 +98,12 @@ impl RocksSnapshot {
     fn send_request(&self, request: Request) -> Result<Response, ShelfError> {
         let mut reader = self.reader.lock();
         self.exchange.lock().request = Some(request);
-        let _waits = reader.as_mut().poll(&mut Context::from_waker(Waker::noop()));
-        let answer = self.exchange.lock().answer.take();
-        answer.unwrap_or_else(|| Err(self.bug()))
+        let _pending = reader.as_mut().poll(&mut Context::from_waker(Waker::noop()));
+        let answer = self.exchange.lock().response.take();
+        answer.unwrap_or_else(|| Err(self.no_response_error()))
     }
 
-    fn bug(&self) -> ShelfError {
+    fn no_response_error(&self) -> ShelfError {
         ShelfError::new(
             &self.label,
             ErrorClass::Bug,
@@ -132,22 +132,22 @@ impl RocksSnapshot {
                 rows_max,
             };
             let Response::Page(page) = self.send_request(request)? else {
-                return Err(self.bug());
+                return Err(self.no_response_error());
             };
-            let mut last: &[u8] = &[];
+            let mut last_key: &[u8] = &[];
             for (key, value) in page.rows() {
                 if let ControlFlow::Break(()) = visit(key, value) {
                     return Ok(());
                 }
-                last = key;
+                last_key = key;
             }
-            if !page.more.clone()? {
+            if !page.has_more.clone()? {
                 return Ok(());
             }
             if reverse {
-                range.to = Some(last.to_vec());
+                range.to = Some(last_key.to_vec());
             } else {
-                range.from = [last, &[0]].concat();
+                range.from = [last_key, &[0]].concat();
             }
             rows_max = (rows_max * 4).min(SCAN_PAGE_ROWS);
         }
@@ -159,23 +159,23 @@ async fn serve(label: ShelfLabel, db: Arc<Db>, exchange: Arc<Mutex<Exchange>>) {
     let snapshot = db.snapshot();
     loop {
         let request = poll_fn(|_| exchange.lock().request.take().map_or(Poll::Pending, Poll::Ready)).await;
-        let answer = answer(&label, &db, &snapshot, request);
-        exchange.lock().answer = Some(answer);
+        let answer = handle_request(&label, &db, &snapshot, request);
+        exchange.lock().response = Some(answer);
     }
 }
 
-fn answer(
+fn handle_request(
     label: &ShelfLabel,
     db: &Db,
     snapshot: &SnapshotWithThreadMode<'_, Db>,
     request: Request,
 ) -> Result<Response, ShelfError> {
-    let failed = |operation| move |error: rocksdb::Error| ShelfError::rocks(label, operation, &error);
+    let to_error = |operation| move |error: rocksdb::Error| ShelfError::rocks(label, operation, &error);
     match request {
         Request::Get(column, key) => {
             let value = snapshot
                 .get_pinned_cf(family(label, db, column)?, key)
-                .map_err(failed("read"))?;
+                .map_err(to_error("read"))?;
             Ok(Response::Value(value.map(|value| Bytes::copy_from_slice(&value))))
         }
         Request::MultiGet(column, keys) => {
@@ -186,7 +186,7 @@ fn answer(
             for value in values {
                 copies.push(
                     value
-                        .map_err(failed("read many"))?
+                        .map_err(to_error("read many"))?
                         .map(|value| Bytes::copy_from_slice(&value)),
                 );
             }
@@ -212,17 +212,17 @@ fn answer(
             let mut page = Page {
                 bytes: Vec::with_capacity(FIRST_PAGE_BYTES),
                 rows: Vec::with_capacity(FIRST_PAGE_ROWS),
-                more: Ok(false),
+                has_more: Ok(false),
             };
             while let Some((key, value)) = rows.item() {
                 if page.rows.len() >= rows_max || page.bytes.len() >= SCAN_PAGE_BYTES {
-                    page.more = Ok(true);
+                    page.has_more = Ok(true);
                     break;
                 }
                 page.push(key, value);
                 if reverse { rows.prev() } else { rows.next() }
             }
-            page.more = rows.status().map_err(failed("scan")).and(page.more);
+            page.has_more = rows.status().map_err(to_error("scan")).and(page.has_more);
             Ok(Response::Page(page))
         }
     }
@@ -232,14 +232,14 @@ impl EngineSnapshot for RocksSnapshot {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
         match self.send_request(Request::Get(column, key.to_vec()))? {
             Response::Value(value) => Ok(value),
-            _ => Err(self.bug()),
+            _ => Err(self.no_response_error()),
         }
     }
 
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
         match self.send_request(Request::MultiGet(column, keys.to_vec()))? {
             Response::Values(values) => Ok(values),
-            _ => Err(self.bug()),
+            _ => Err(self.no_response_error()),
         }
     }
 

@@ -83,7 +83,7 @@ impl Shelf {
             return Ok(row);
         }
         let row = ScrubRow {
-            began: now(),
+            start_time: unix_seconds(),
             ..ScrubRow::default()
         };
         let mut batch = Batch::new();
@@ -127,8 +127,8 @@ impl ScrubRow {
     fn report(&self) -> ScrubReport {
         let time = |seconds| UNIX_EPOCH + Duration::from_secs(seconds);
         ScrubReport {
-            began: time(self.began),
-            ended: time(self.ended),
+            began: time(self.start_time),
+            ended: time(self.end_time),
             rows: self.rows,
             bytes: self.bytes,
             damaged: self.damaged,
@@ -137,7 +137,7 @@ impl ScrubRow {
     }
 }
 
-fn now() -> u64 {
+fn unix_seconds() -> u64 {
     SystemTime::now()
         .duration_since(UNIX_EPOCH)
         .unwrap_or_default()
@@ -174,9 +174,9 @@ impl ScrubRange {
 
 fn encode_position(column: Column, key: &[u8]) -> Vec<u8> {
     let number = COLUMNS.iter().take_while(|other| **other != column).count();
-    let mut place = vec![u8::try_from(number).unwrap_or(u8::MAX)];
-    place.extend_from_slice(key);
-    place
+    let mut position = vec![u8::try_from(number).unwrap_or(u8::MAX)];
+    position.extend_from_slice(key);
+    position
 }
 
 impl Scrub {
@@ -194,11 +194,11 @@ impl Scrub {
         // is found again.
         self.save_row(key::scrub())?;
         let (began, bytes_before) = (Instant::now(), self.row.bytes);
-        let parts = self.ranges()?;
-        let Some(part) = parts.into_iter().find(|part| part.end > self.row.position) else {
+        let ranges = self.ranges()?;
+        let Some(range) = ranges.into_iter().find(|range| range.end > self.row.position) else {
             return self.finish();
         };
-        let damaged = self.read(&part)?;
+        let damaged = self.read(&range)?;
         self.shelf.core().incidents.record_scrubbed(&damaged);
         self.row.damaged += damaged.len() as u64;
         self.shelf
@@ -209,16 +209,16 @@ impl Scrub {
     /// Lists all ranges to read, in order.
     fn ranges(&self) -> Result<Vec<ScrubRange>, ShelfError> {
         let core = self.shelf.core();
-        let whole = COLUMNS.windows(2).map(|columns| ScrubRange {
+        let whole_columns = COLUMNS.windows(2).map(|columns| ScrubRange {
             column: columns[0],
             start: encode_position(columns[0], &[]),
             end: encode_position(columns[1], &[]),
             blobs: None,
         });
-        let mut parts: Vec<_> = whole.collect();
+        let mut ranges: Vec<_> = whole_columns.collect();
         for replica in self.shelf.replicas()? {
             let row = load::row(core, replica.id)?.filter(|row| row.state == ReplicaState::Active);
-            parts.extend(row.map(|row| {
+            ranges.extend(row.map(|row| {
                 let prefix = Prefix::new(replica.id, row.generation);
                 ScrubRange {
                     column: Column::Blob,
@@ -228,23 +228,23 @@ impl Scrub {
                 }
             }));
         }
-        Ok(parts)
+        Ok(ranges)
     }
 
     /// Reads one page of a range, and advances past it. Returns its damaged pieces.
-    fn read(&mut self, part: &ScrubRange) -> Result<Vec<DamagedPiece>, ShelfError> {
+    fn read(&mut self, range: &ScrubRange) -> Result<Vec<DamagedPiece>, ShelfError> {
         let core = self.shelf.core().clone();
         let mut damaged = Vec::new();
         let (mut rows, mut bytes) = (0, 0);
-        let mut next = self.row.position.clone().max(part.start.clone());
+        let mut next = self.row.position.clone().max(range.start.clone());
         let scanned = core
             .engine()?
-            .scan_uncached(part.column, &part.keys_from(&next), &mut |key, value| {
+            .scan_uncached(range.column, &range.keys_from(&next), &mut |key, value| {
                 rows += 1;
                 bytes += key.len() + value.len();
-                next = encode_position(part.column, key);
+                next = encode_position(range.column, key);
                 next.push(0);
-                damaged.extend(part.blobs.and_then(|(replica, _)| check(replica, key, value)));
+                damaged.extend(range.blobs.and_then(|(replica, _)| check_piece(replica, key, value)));
                 if bytes < SCRUB_PAGE_BYTES {
                     ControlFlow::Continue(())
                 } else {
@@ -253,13 +253,13 @@ impl Scrub {
             });
         self.row.rows += rows;
         self.row.bytes += bytes as u64;
-        self.row.position = match (scanned, part.blobs) {
-            (Ok(()), _) if bytes < SCRUB_PAGE_BYTES => part.end.clone(),
+        self.row.position = match (scanned, range.blobs) {
+            (Ok(()), _) if bytes < SCRUB_PAGE_BYTES => range.end.clone(),
             (Ok(()), _) => next,
             (Err(error), Some((replica, prefix))) if error.is_damaged_blob() => {
                 let first = key::index_at(&next[1..]);
                 encode_position(
-                    part.column,
+                    range.column,
                     &find_damaged(&core, (replica, prefix), first, &mut damaged)?,
                 )
             }
@@ -270,7 +270,7 @@ impl Scrub {
 
     fn finish(&mut self) -> Result<ScrubStep, ShelfError> {
         self.shelf.core().incidents.record_scrubbed(&[]);
-        self.row.ended = now();
+        self.row.end_time = unix_seconds();
         self.save_row(key::last_scrub())?;
         let mut batch = Batch::new();
         batch.delete(Column::Shelf, key::scrub());
@@ -291,7 +291,7 @@ impl Scrub {
     }
 }
 
-fn check(replica: ReplicaId, key: &[u8], record: &[u8]) -> Option<DamagedPiece> {
+fn check_piece(replica: ReplicaId, key: &[u8], record: &[u8]) -> Option<DamagedPiece> {
     let index = key::last_index(key)?;
     match piece::verify(&Bytes::copy_from_slice(record)) {
         Ok(_) => None,
@@ -318,7 +318,7 @@ fn find_damaged(
         let found = core.engine()?.get(Column::Blob, &key);
         let is_unreadable = found.is_err();
         match found {
-            Ok(record) => damaged.extend(record.and_then(|record| check(replica, &key, &record))),
+            Ok(record) => damaged.extend(record.and_then(|record| check_piece(replica, &key, &record))),
             Err(error) if error.class() == ErrorClass::Medium => damaged.push(DamagedPiece { replica, index }),
             Err(error) => return Err(error),
         }

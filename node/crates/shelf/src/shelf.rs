@@ -18,7 +18,7 @@ use mail_model::{GroupId, ReplicaId};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::oneshot;
 
-use crate::bulk::Bulk;
+use crate::bulk::BulkCoordinator;
 use crate::clean_stop;
 use crate::committer::Core;
 use crate::engine::{Batch, Column, Engine, KeyRange};
@@ -28,7 +28,7 @@ use crate::identity;
 use crate::incident::Incident;
 use crate::io_pool::IoPool;
 use crate::key::{self, FIRST_GENERATION, PERMANENT_GENERATION, Prefix};
-use crate::limits::{GIVE_WAY_PAUSE, GIVE_WAY_PAUSES_MAX, IO_THREADS, RELEASE_POLL};
+use crate::limits::{BACKGROUND_YIELD_DELAY, BACKGROUND_YIELDS_MAX, IO_THREADS, RELEASE_POLL_INTERVAL};
 use crate::load;
 use crate::log_lengths::LengthRecorder;
 use crate::mem_engine::MemEngine;
@@ -127,13 +127,13 @@ impl Shelf {
     pub(crate) fn start_numbered(
         label: ShelfLabel,
         engine: Arc<dyn Engine>,
-        at_least: u64,
+        min_sequence: u64,
     ) -> Result<Self, ShelfError> {
-        let core = new_core(label, engine, at_least, false)?;
+        let core = new_core(label, engine, min_sequence, false)?;
         let threads = Threads::start(&core.label)?;
-        let for_thread = core.clone();
+        let thread_core = core.clone();
         let thread = std::thread::Builder::new().name(format!("{}-commit", core.label.name));
-        thread.spawn(move || for_thread.run()).map_err(|error| {
+        thread.spawn(move || thread_core.run()).map_err(|error| {
             threads.close();
             ShelfError::io(&core.label, "start thread", "committer", &error)
         })?;
@@ -212,7 +212,7 @@ impl Shelf {
                     core.check()?;
                     Err(ShelfError::new(&core.label, ErrorClass::Bug, "run i/o", "the call ended without an answer"))
                 }),
-                _ = failed.wait_for(|failed| *failed) => Err(core.check().err().unwrap_or_else(|| core.closed("run i/o"))),
+                _ = failed.wait_for(|failed| *failed) => Err(core.check().err().unwrap_or_else(|| core.closed_error("run i/o"))),
             }
         }
     }
@@ -222,13 +222,13 @@ impl Shelf {
     ///
     /// # Errors
     /// When the shelf is closed or has failed.
-    pub fn run_background(&self, work: impl FnOnce() + Send + 'static) -> Result<(), ShelfError> {
+    pub fn run_background(&self, job: impl FnOnce() + Send + 'static) -> Result<(), ShelfError> {
         let core = self.core();
         core.check()?;
         match &self.handle.threads {
-            Some(threads) => threads.background.submit(&core.label, Box::new(work)),
+            Some(threads) => threads.background.submit(&core.label, Box::new(job)),
             None => {
-                work();
+                job();
                 Ok(())
             }
         }
@@ -240,27 +240,27 @@ impl Shelf {
     /// If the shelf is closing or has failed, so that background work stops.
     pub fn yield_to_foreground(&self) -> Result<(), ShelfError> {
         let core = self.core();
-        for _ in 0..GIVE_WAY_PAUSES_MAX {
+        for _ in 0..BACKGROUND_YIELDS_MAX {
             core.check_open()?;
             if !self.is_busy() {
                 break;
             }
-            core.pause(GIVE_WAY_PAUSE);
+            core.pause(BACKGROUND_YIELD_DELAY);
         }
         Ok(())
     }
 
     /// Throttles background work that has transferred `bytes` since it `began`. Then yields to foreground calls. Blocks.
     pub(crate) fn throttle(&self, began: Instant, bytes: u64, bytes_per_second: u64) -> Result<(), ShelfError> {
-        let due = Duration::from_micros(bytes.saturating_mul(1_000_000) / bytes_per_second.max(1));
-        self.core().pause(due.saturating_sub(began.elapsed()));
+        let min_duration = Duration::from_micros(bytes.saturating_mul(1_000_000) / bytes_per_second.max(1));
+        self.core().pause(min_duration.saturating_sub(began.elapsed()));
         self.yield_to_foreground()
     }
 
     /// The state shared by bulk transfers to and from this shelf.
     #[must_use]
-    pub fn bulk(&self) -> &Bulk {
-        &self.core().bulk
+    pub fn bulk(&self) -> &BulkCoordinator {
+        &self.core().bulk_transfers
     }
 
     /// Bytes queued for the committer. A leader checks this before it accepts more work.
@@ -283,7 +283,7 @@ impl Shelf {
     /// The call into the engine that has been running for the longest time (DESIGN D11).
     #[must_use]
     pub fn oldest_in_flight(&self) -> Option<InFlight> {
-        self.core().watch.oldest()
+        self.core().call_tracker.oldest()
     }
 
     /// The recent misreads, oldest first.
@@ -293,9 +293,9 @@ impl Shelf {
     }
 
     /// Waits for incidents with a number above `last_seen`, and returns them. Cancel safe.
-    pub async fn incidents_after(&self, seen: u64) -> Vec<Incident> {
+    pub async fn incidents_after(&self, last_seen: u64) -> Vec<Incident> {
         let core = self.core().clone();
-        core.incidents.wait_after(seen).await
+        core.incidents.wait_after(last_seen).await
     }
 
     /// Makes all written data durable, applied state included. Blocks.
@@ -345,7 +345,9 @@ impl Shelf {
         let mut failed = core.failed.subscribe();
         // The sender lives in `core`, so the wait ends only when the shelf fails.
         let _ = failed.wait_for(|failed| *failed).await;
-        core.check().err().unwrap_or_else(|| core.closed("wait for failure"))
+        core.check()
+            .err()
+            .unwrap_or_else(|| core.closed_error("wait for failure"))
     }
 
     /// Fails the shelf for an external reason, such as a watchdog. Every waiting call immediately gets an error of `class`, even
@@ -389,41 +391,41 @@ impl Shelf {
         let _first = self.core().dir.set(dir.to_owned());
     }
 
-    pub(crate) fn set_shutdown_resources(&self, at_stop: ShutdownResources) {
-        *self.handle.shutdown_resources.lock() = Some(at_stop);
+    pub(crate) fn set_shutdown_resources(&self, resources: ShutdownResources) {
+        *self.handle.shutdown_resources.lock() = Some(resources);
     }
 
     /// Stops accepting work, commits what is queued, and releases the engine. Returns whether every thread and view released the
     /// engine within `timeout`. Only then may this process open the same shelf again.
     #[must_use]
-    pub fn close(&self, wait: Duration) -> bool {
-        let deadline = Instant::now() + wait;
+    pub fn close(&self, timeout: Duration) -> bool {
+        let deadline = Instant::now() + timeout;
         let core = self.core();
         self.handle.begin_shutdown();
         let mut ended = core.wait_ended(deadline);
         if let Some(threads) = &self.handle.threads {
             ended &= threads.io.wait_ended(deadline) && threads.background.wait_ended(deadline);
         }
-        let at_stop = self.handle.shutdown_resources.lock().take();
+        let resources = self.handle.shutdown_resources.lock().take();
         let Some(engine) = core.take_engine() else {
             // An earlier call removed the engine, and that call's thread may still be waiting for the last view.
             return ended && core.wait_released(deadline);
         };
         // The last sync and closing RocksDB may hang like any other call, so do not wait for them past the deadline.
         let (sender, receiver) = mpsc::channel();
-        let of_thread = core.clone();
-        let orderly = ended && core.check().is_ok();
-        let last = move || {
-            let at_stop = at_stop.filter(|_| orderly);
-            release(&of_thread, engine, at_stop.as_ref());
+        let thread_core = core.clone();
+        let is_clean = ended && core.check().is_ok();
+        let finish_close = move || {
+            let resources = resources.filter(|_| is_clean);
+            release(&thread_core, engine, resources.as_ref());
             // The caller may have timed out.
             let _ = sender.send(());
         };
         let thread = std::thread::Builder::new()
             .name(format!("{}-close", core.label.name))
-            .spawn(last);
-        let left = deadline.saturating_duration_since(Instant::now());
-        thread.is_ok() && receiver.recv_timeout(left).is_ok() && ended
+            .spawn(finish_close);
+        let remaining = deadline.saturating_duration_since(Instant::now());
+        thread.is_ok() && receiver.recv_timeout(remaining).is_ok() && ended
     }
 
     /// The replicas that this shelf has or had. Blocks.
@@ -483,8 +485,8 @@ impl Shelf {
     pub fn replica(&self, id: ReplicaId) -> Result<ReplicaStore, ShelfError> {
         let core = self.core();
         let _guard = core.replica_lifecycle_lock.lock();
-        let open = self.open_replicas().get(&id).cloned();
-        let replica = match open {
+        let open_replica = self.open_replicas().get(&id).cloned();
+        let replica = match open_replica {
             Some(replica) => replica,
             None => {
                 let row = load::row(core, id)?.ok_or_else(|| self.refused("open replica", id, "no such replica"))?;
@@ -535,8 +537,8 @@ impl Shelf {
         if row()?.state == ReplicaState::Retired && state != ReplicaState::Retired {
             return Err(self.refused(operation, id, "it is retired"));
         }
-        let open = self.open_replicas().get(&id).cloned();
-        if let Some(replica) = open {
+        let open_replica = self.open_replicas().get(&id).cloned();
+        if let Some(replica) = open_replica {
             replica.lock().retired = state == ReplicaState::Retired;
             // A queued install also writes the replica's record.
             self.store_of(replica).wait_drained()?;
@@ -559,8 +561,8 @@ impl Shelf {
         if load::row(core, id)?.is_none_or(|row| row.state != ReplicaState::Retired) {
             return Err(self.refused("remove replica", id, "it is not retired"));
         }
-        let open = self.open_replicas().remove(&id);
-        if let Some(replica) = open {
+        let open_replica = self.open_replicas().remove(&id);
+        if let Some(replica) = open_replica {
             // Write its queued operations before deleting its rows.
             self.store_of(replica).wait_drained()?;
         }
@@ -592,42 +594,42 @@ impl Shelf {
         self.core().replicas.lock()
     }
 
-    fn refused(&self, operation: &'static str, id: ReplicaId, why: &str) -> ShelfError {
+    fn refused(&self, operation: &'static str, id: ReplicaId, reason: &str) -> ShelfError {
         ShelfError::new(
             self.label(),
             ErrorClass::Refused,
             operation,
-            format_args!("replica {}: {why}", id.0),
+            format_args!("replica {}: {reason}", id.0),
         )
     }
 }
 
 /// Records a clean shutdown, drops the engine, and waits until the last view has released it.
-fn release(core: &Core, engine: Arc<dyn Engine>, at_stop: Option<&ShutdownResources>) {
+fn release(core: &Core, engine: Arc<dyn Engine>, resources: Option<&ShutdownResources>) {
     // The disk may have been unmounted a moment ago. An empty mount point must stay empty.
-    if let Some(at_stop) = at_stop.filter(|at_stop| identity::exists(&at_stop.dir)) {
+    if let Some(resources) = resources.filter(|resources| identity::exists(&resources.dir)) {
         let sequence = core.sequence();
         let recorded = engine
             .sync()
-            .and_then(|()| at_stop.lengths.record_all())
-            .and_then(|()| clean_stop::write(&core.label, &at_stop.dir, sequence));
+            .and_then(|()| resources.lengths.record_all())
+            .and_then(|()| clean_stop::write(&core.label, &resources.dir, sequence));
         if let Err(error) = recorded {
             tracing::warn!(shelf = %core.label.name, %error, "failed to record the clean shutdown");
         }
     }
     drop(engine);
     while !core.is_released() {
-        std::thread::sleep(RELEASE_POLL);
+        std::thread::sleep(RELEASE_POLL_INTERVAL);
     }
 }
 
 fn new_core(
     label: ShelfLabel,
     engine: Arc<dyn Engine>,
-    at_least: u64,
+    min_sequence: u64,
     simulated: bool,
 ) -> Result<Arc<Core>, ShelfError> {
-    let sequence = load::sequence(&label, engine.as_ref())?.max(at_least);
+    let sequence = load::sequence(&label, engine.as_ref())?.max(min_sequence);
     Ok(Core::new(label, engine, sequence, simulated))
 }
 

@@ -162,7 +162,7 @@ impl<'v> StateTxn<'v> {
     /// If the value cannot be read or fails its checksum.
     pub fn get(&self, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
         match self.overlay.get(key) {
-            Some(own) => Ok(own.clone()),
+            Some(written) => Ok(written.clone()),
             None => self.view.get(key),
         }
     }
@@ -225,25 +225,25 @@ impl<'v> StateTxn<'v> {
         }
         let to = range.to.as_ref().map_or(Bound::Unbounded, Bound::Excluded);
         let rows = self.overlay.range::<Vec<u8>, _>((Bound::Included(&range.from), to));
-        let mut own: Box<dyn Iterator<Item = _>> = if reverse { Box::new(rows.rev()) } else { Box::new(rows) };
-        let mut ahead = own.next();
+        let mut overlay_rows: Box<dyn Iterator<Item = _>> = if reverse { Box::new(rows.rev()) } else { Box::new(rows) };
+        let mut next_overlay_row = overlay_rows.next();
         let mut flow = ControlFlow::Continue(());
-        let mut stored = |key: &[u8], value: &[u8]| {
-            while let Some((own_key, own_value)) = ahead {
-                let before = if reverse {
-                    own_key.as_slice() > key
+        let mut visit_stored = |key: &[u8], value: &[u8]| {
+            while let Some((overlay_key, overlay_value)) = next_overlay_row {
+                let comes_first = if reverse {
+                    overlay_key.as_slice() > key
                 } else {
-                    own_key.as_slice() < key
+                    overlay_key.as_slice() < key
                 };
-                let hides = own_key == key;
-                if !before && !hides {
+                let hides_stored = overlay_key == key;
+                if !comes_first && !hides_stored {
                     break;
                 }
-                ahead = own.next();
-                if let Some(own_value) = own_value {
-                    flow = visit(own_key, own_value);
+                next_overlay_row = overlay_rows.next();
+                if let Some(overlay_value) = overlay_value {
+                    flow = visit(overlay_key, overlay_value);
                 }
-                if hides || flow.is_break() {
+                if hides_stored || flow.is_break() {
                     return flow;
                 }
             }
@@ -251,15 +251,15 @@ impl<'v> StateTxn<'v> {
             flow
         };
         if reverse {
-            self.view.scan_reverse(range, &mut stored)?;
+            self.view.scan_reverse(range, &mut visit_stored)?;
         } else {
-            self.view.scan(range, &mut stored)?;
+            self.view.scan(range, &mut visit_stored)?;
         }
-        while let (ControlFlow::Continue(()), Some((own_key, own_value))) = (flow, ahead) {
-            if let Some(own_value) = own_value {
-                flow = visit(own_key, own_value);
+        while let (ControlFlow::Continue(()), Some((overlay_key, overlay_value))) = (flow, next_overlay_row) {
+            if let Some(overlay_value) = overlay_value {
+                flow = visit(overlay_key, overlay_value);
             }
-            ahead = own.next();
+            next_overlay_row = overlay_rows.next();
         }
         Ok(())
     }

@@ -155,15 +155,15 @@ impl Rows {
         if bytes > STATE_CACHE_BYTES / 8 {
             return;
         }
-        let used = self.era;
+        let era = self.era;
         // Two readers may fill the same row, with the same value.
-        if let Some(before) = self.by_key.insert(
+        if let Some(replaced) = self.by_key.insert(
             key,
             Row {
                 value,
-                last_used_era: used,
+                last_used_era: era,
             },
-        ) && before.last_used_era == used
+        ) && replaced.last_used_era == era
         {
             return;
         }
@@ -268,21 +268,21 @@ mod tests {
     #[test]
     fn unused_rows_are_evicted_and_used_rows_stay() {
         let cache = StateCache::default();
-        let edition = cache.version().expect("nothing is under way");
-        cache.fill(edition, b"used".to_vec(), value("v"));
-        cache.fill(edition, b"unused".to_vec(), value("v"));
+        let version = cache.version().expect("nothing is under way");
+        cache.fill(version, b"used".to_vec(), value("v"));
+        cache.fill(version, b"unused".to_vec(), value("v"));
         for number in 0..STATE_CACHE_BYTES / ROW_OVERHEAD_BYTES {
-            cache.fill(edition, number.to_be_bytes().to_vec(), None);
-            assert_eq!(cache.get(edition, b"used"), Some(value("v")));
+            cache.fill(version, number.to_be_bytes().to_vec(), None);
+            assert_eq!(cache.get(version, b"used"), Some(value("v")));
         }
-        assert_eq!(cache.get(edition, b"unused"), None);
-        let edition = write(&cache, &put("used", "and grown"));
-        assert_eq!(cache.get(edition, b"used"), Some(value("and grown")));
+        assert_eq!(cache.get(version, b"unused"), None);
+        let version = write(&cache, &put("used", "and grown"));
+        assert_eq!(cache.get(version, b"used"), Some(value("and grown")));
         let rows = cache.rows.lock();
         let bytes: usize = rows.by_key.iter().map(|(key, row)| cost(key, row.value.as_ref())).sum();
         assert!(bytes <= STATE_CACHE_BYTES + STATE_CACHE_BYTES / 4, "{bytes}");
-        let of_era = rows.by_key.iter().filter(|(_, row)| row.last_used_era == rows.era);
-        let of_era: usize = of_era.map(|(key, row)| cost(key, row.value.as_ref())).sum();
-        assert_eq!(of_era, rows.era_bytes);
+        let current_era_usage = rows.by_key.iter().filter(|(_, row)| row.last_used_era == rows.era);
+        let current_era_usage: usize = current_era_usage.map(|(key, row)| cost(key, row.value.as_ref())).sum();
+        assert_eq!(current_era_usage, rows.era_bytes);
     }
 }

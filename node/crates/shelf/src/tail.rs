@@ -141,26 +141,26 @@ impl Tail {
 
 /// The byte limit of a result that always admits its first item.
 pub(crate) struct Budget {
-    left: usize,
-    used: bool,
+    bytes_left: usize,
+    has_admitted: bool,
 }
 
 impl Budget {
     pub(crate) fn new(bytes: usize) -> Self {
         Self {
-            left: bytes,
-            used: false,
+            bytes_left: bytes,
+            has_admitted: false,
         }
     }
 
     /// Whether one more item of `bytes` fits. A refusal uses up the rest of the budget.
     pub(crate) fn admit(&mut self, bytes: usize) -> bool {
-        if self.used && bytes > self.left {
-            self.left = 0;
+        if self.has_admitted && bytes > self.bytes_left {
+            self.bytes_left = 0;
             return false;
         }
-        self.used = true;
-        self.left = self.left.saturating_sub(bytes);
+        self.has_admitted = true;
+        self.bytes_left = self.bytes_left.saturating_sub(bytes);
         true
     }
 }

@@ -108,16 +108,16 @@ pub struct Judgement {
     /// The diagnosis.
     pub verdict: Verdict,
     /// The next action.
-    pub next: NextAction,
+    pub next_action: NextAction,
     /// The deciding evidence, as text for an administrator.
     pub reason: String,
 }
 
 /// Judges a shelf by the incidents of its last openings, and by all events since it was last healthy, in order.
 #[must_use]
-pub fn judge(incidents: &[Incident], trials: &[RecoveryEvent]) -> Judgement {
-    let evidence = Evidence { incidents, trials };
-    match trials.last() {
+pub fn judge(incidents: &[Incident], events: &[RecoveryEvent]) -> Judgement {
+    let evidence = Evidence { incidents, events };
+    match events.last() {
         // The shelf is in use, but has misreads.
         None if !incidents.is_empty() => evidence.judge_misreads(),
         None => new_judgement(Verdict::Unknown, NextAction::Examine, "nothing was tried yet"),
@@ -129,10 +129,10 @@ pub fn judge(incidents: &[Incident], trials: &[RecoveryEvent]) -> Judgement {
         Some(RecoveryEvent::Examined(found)) => evidence.judge_examination(found),
         Some(RecoveryEvent::OpenFailed(error)) => evidence.judge_failed_open(error),
         Some(RecoveryEvent::Opened(found)) if found.is_trusted() => {
-            let because = evidence
+            let reason = evidence
                 .last_problem()
                 .unwrap_or_else(|| "it has what it acknowledged".to_owned());
-            new_judgement(evidence.transient_verdict(), NextAction::Use, because)
+            new_judgement(evidence.transient_verdict(), NextAction::Use, reason)
         }
         Some(RecoveryEvent::Opened(found)) => {
             new_judgement(evidence.damage_verdict(), NextAction::GiveUp, found.to_string())
@@ -140,11 +140,11 @@ pub fn judge(incidents: &[Incident], trials: &[RecoveryEvent]) -> Judgement {
     }
 }
 
-fn new_judgement(verdict: Verdict, next: NextAction, because: impl Into<String>) -> Judgement {
+fn new_judgement(verdict: Verdict, next: NextAction, reason: impl Into<String>) -> Judgement {
     Judgement {
         verdict,
-        next,
-        reason: because.into(),
+        next_action: next,
+        reason: reason.into(),
     }
 }
 
@@ -161,41 +161,41 @@ fn is_recurring<'e>(last: &ShelfError, errors: impl Iterator<Item = &'e ShelfErr
 
 struct Evidence<'c> {
     incidents: &'c [Incident],
-    trials: &'c [RecoveryEvent],
+    events: &'c [RecoveryEvent],
 }
 
 impl Evidence<'_> {
     /// Judges a shelf that misreads but is still in use.
     fn judge_misreads(&self) -> Judgement {
-        let lasting = |incident: &&Incident| incident.outcome == Reread::WrongEachTime;
-        let worst = self.incidents.iter().rev().find(lasting);
+        let is_persistent = |incident: &&Incident| incident.outcome == Reread::WrongEachTime;
+        let worst = self.incidents.iter().rev().find(is_persistent);
         let verdict = worst.map_or(Verdict::TransientLink, |_| self.damage_verdict());
-        let because = worst
+        let reason = worst
             .or(self.incidents.last())
             .map(|incident| incident.error.to_string());
-        new_judgement(verdict, NextAction::Use, because.unwrap_or_default())
+        new_judgement(verdict, NextAction::Use, reason.unwrap_or_default())
     }
 
     /// Returns the damage that has failed several consecutive openings. A failing link may give the same error text, so a failure
     /// counts only if the next examination found no problem.
     fn recurring_damage(&self) -> Option<String> {
-        let is_fine_next = |at: usize| {
-            let mut later = self.trials.iter().skip(at + 1);
-            let next = later.find_map(|trial| match trial {
-                RecoveryEvent::Examined(found) => Some(found.all_passed()),
+        let next_examination_passed = |index: usize| {
+            let mut later = self.events.iter().skip(index + 1);
+            let next = later.find_map(|event| match event {
+                RecoveryEvent::Examined(examination) => Some(examination.all_passed()),
                 _ => None,
             });
             next == Some(true)
         };
-        let failures = self.trials.iter().enumerate().filter_map(|(at, trial)| match trial {
-            RecoveryEvent::Failed(error) => Some((error, is_fine_next(at))),
+        let failures = self.events.iter().enumerate().filter_map(|(index, event)| match event {
+            RecoveryEvent::Failed(error) => Some((error, next_examination_passed(index))),
             _ => None,
         });
         let (last, _) = failures.clone().next_back()?;
         if self.is_confirmed(last) {
             return Some(last.to_string());
         }
-        let is_damage = |(error, is_fine): &(&ShelfError, bool)| *is_fine && error.class() == ErrorClass::Medium;
+        let is_damage = |(error, has_passed): &(&ShelfError, bool)| *has_passed && error.class() == ErrorClass::Medium;
         let damage = failures.clone().filter(is_damage).map(|(error, _)| error);
         is_recurring(last, damage, failures.count()).then(|| last.to_string())
     }
@@ -209,21 +209,21 @@ impl Evidence<'_> {
         let Some(mismatch) = Mismatch::from_error(error) else {
             return false;
         };
-        let (mut same, mut is_all) = (0, !self.has_misread());
-        for trial in self.trials {
-            match trial {
+        let (mut occurrences, mut is_only_problem) = (0, !self.has_misread());
+        for event in self.events {
+            match event {
                 RecoveryEvent::Failed(other) | RecoveryEvent::OpenFailed(other)
                     if Mismatch::from_error(other).as_ref() == Some(&mismatch) =>
                 {
-                    same += 1;
-                    is_all &= matches!(trial, RecoveryEvent::Failed(_));
+                    occurrences += 1;
+                    is_only_problem &= matches!(event, RecoveryEvent::Failed(_));
                 }
-                RecoveryEvent::Failed(_) | RecoveryEvent::OpenFailed(_) => is_all = false,
-                RecoveryEvent::Examined(found) => is_all &= found.all_passed(),
+                RecoveryEvent::Failed(_) | RecoveryEvent::OpenFailed(_) => is_only_problem = false,
+                RecoveryEvent::Examined(examination) => is_only_problem &= examination.all_passed(),
                 RecoveryEvent::Opened(_) => {}
             }
         }
-        same > 1 && (is_all || self.was_wrong_each_time(error))
+        occurrences > 1 && (is_only_problem || self.was_wrong_each_time(error))
     }
 
     /// Whether `error` is a checksum mismatch that every uncached read gave.
@@ -235,17 +235,17 @@ impl Evidence<'_> {
         mismatch.is_some() && self.incidents.iter().any(is_same)
     }
 
-    fn judge_examination(&self, found: &Examination) -> Judgement {
+    fn judge_examination(&self, examination: &Examination) -> Judgement {
         use ErrorClass as E;
-        if found.all_passed() {
+        if examination.all_passed() {
             // An examination reads only some files, and the damage may be elsewhere.
             if let Some(text) = self.recurring_damage() {
                 return new_judgement(self.damage_verdict(), NextAction::GiveUp, text);
             }
-            let because = self
+            let reason = self
                 .last_problem()
                 .unwrap_or_else(|| "the examination found no problem".to_owned());
-            return new_judgement(self.transient_verdict(), NextAction::Open, because);
+            return new_judgement(self.transient_verdict(), NextAction::Open, reason);
         }
         // A class that can explain the others comes first.
         let by_priority = [
@@ -257,32 +257,36 @@ impl Evidence<'_> {
             E::Medium,
             E::Refused,
         ];
-        let finding = by_priority.into_iter().find_map(|class| found.first_of(class));
-        let because = finding.map_or_else(|| "the examination failed".to_owned(), Finding::to_string);
+        let finding = by_priority
+            .into_iter()
+            .find_map(|class| examination.first_failure_of_class(class));
+        let reason = finding.map_or_else(|| "the examination failed".to_owned(), Finding::to_string);
         match finding.and_then(Finding::class) {
             // A dead link may give the same error as a bad disk. But then every step fails, whereas a bad disk has readable
             // parts.
-            Some(E::Medium) if found.all_failed() => new_judgement(Verdict::LinkDown, NextAction::Examine, because),
-            Some(E::Medium) if self.is_stable_result(found) => {
-                new_judgement(self.damage_verdict(), NextAction::GiveUp, because)
+            Some(E::Medium) if examination.all_failed() => {
+                new_judgement(Verdict::LinkDown, NextAction::Examine, reason)
+            }
+            Some(E::Medium) if self.is_stable_result(examination) => {
+                new_judgement(self.damage_verdict(), NextAction::GiveUp, reason)
             }
             class => new_judgement(
                 class.map_or(Verdict::Unknown, Verdict::from_class),
                 NextAction::Examine,
-                because,
+                reason,
             ),
         }
     }
 
     /// Whether the last consecutive examinations found exactly this result, and outnumber those that found other problems. An
     /// intermittent link fails a different step each time.
-    fn is_stable_result(&self, found: &Examination) -> bool {
-        let is_alike = |trial: &&RecoveryEvent| matches!(trial, RecoveryEvent::Examined(look) if look.failed_steps().eq(found.failed_steps()));
-        let alike = self.trials.iter().rev().take_while(is_alike).count();
+    fn is_stable_result(&self, examination: &Examination) -> bool {
+        let is_alike = |event: &&RecoveryEvent| matches!(event, RecoveryEvent::Examined(earlier) if earlier.failed_steps().eq(examination.failed_steps()));
+        let identical_count = self.events.iter().rev().take_while(is_alike).count();
         let has_failures =
-            |trial: &&RecoveryEvent| matches!(trial, RecoveryEvent::Examined(look) if !look.all_passed());
-        let others = self.trials.iter().filter(has_failures).count() - alike;
-        alike >= SAME_DAMAGE_MAX && alike > others
+            |event: &&RecoveryEvent| matches!(event, RecoveryEvent::Examined(earlier) if !earlier.all_passed());
+        let different_count = self.events.iter().filter(has_failures).count() - identical_count;
+        identical_count >= SAME_DAMAGE_MAX && identical_count > different_count
     }
 
     fn judge_failed_open(&self, error: &ShelfError) -> Judgement {
@@ -292,12 +296,12 @@ impl Evidence<'_> {
         }
         // The series may include clean examinations between opens that fail with the same error class. Any other event ends the
         // series.
-        let series = self.trials.iter().rev().take_while(|trial| match trial {
+        let series = self.events.iter().rev().take_while(|event| match event {
             RecoveryEvent::OpenFailed(other) => other.class() == error.class(),
-            RecoveryEvent::Examined(found) => found.all_passed(),
+            RecoveryEvent::Examined(examination) => examination.all_passed(),
             RecoveryEvent::Failed(_) | RecoveryEvent::Opened(_) => false,
         });
-        let errors = series.filter_map(|trial| match trial {
+        let errors = series.filter_map(|event| match event {
             RecoveryEvent::OpenFailed(error) => Some(error),
             _ => None,
         });
@@ -326,7 +330,7 @@ impl Evidence<'_> {
 
     /// The verdict for a problem that has passed.
     fn transient_verdict(&self) -> Verdict {
-        let last = self.trials.iter().rev().find_map(|trial| match trial {
+        let last = self.events.iter().rev().find_map(|event| match event {
             RecoveryEvent::Failed(error) | RecoveryEvent::OpenFailed(error) => Some(error),
             RecoveryEvent::Examined(_) | RecoveryEvent::Opened(_) => None,
         });
@@ -345,20 +349,21 @@ impl Evidence<'_> {
     }
 
     fn link_was_bad(&self) -> bool {
-        self.trials.iter().any(|trial| match trial {
+        self.events.iter().any(|event| match event {
             RecoveryEvent::Failed(error) | RecoveryEvent::OpenFailed(error) => error.class() == ErrorClass::Link,
-            RecoveryEvent::Examined(found) => {
-                let is_cut_off = found.all_failed() && found.first_of(ErrorClass::Permission).is_none();
-                is_cut_off || found.first_of(ErrorClass::Link).is_some()
+            RecoveryEvent::Examined(examination) => {
+                let is_disconnected =
+                    examination.all_failed() && examination.first_failure_of_class(ErrorClass::Permission).is_none();
+                is_disconnected || examination.first_failure_of_class(ErrorClass::Link).is_some()
             }
             RecoveryEvent::Opened(_) => false,
         })
     }
 
     fn last_problem(&self) -> Option<String> {
-        self.trials.iter().rev().find_map(|trial| match trial {
+        self.events.iter().rev().find_map(|event| match event {
             RecoveryEvent::Failed(error) | RecoveryEvent::OpenFailed(error) => Some(error.to_string()),
-            RecoveryEvent::Examined(found) => found
+            RecoveryEvent::Examined(examination) => examination
                 .findings
                 .iter()
                 .find(|finding| finding.class().is_some())
@@ -382,9 +387,9 @@ mod tests {
 
     /// An examination in which only the last step failed, with this error.
     fn failed_examination(class: ErrorClass, text: &str) -> RecoveryEvent {
-        let finding = |trouble| Finding {
+        let finding = |step_error| Finding {
             step: "read a file".to_owned(),
-            error: trouble,
+            error: step_error,
         };
         RecoveryEvent::Examined(Examination {
             findings: vec![finding(None), finding(Some((class, text.to_owned())))],
@@ -401,63 +406,63 @@ mod tests {
         })
     }
 
-    fn outcome(trials: &[RecoveryEvent]) -> (Verdict, NextAction) {
-        let judgement = judge(&[], trials);
-        (judgement.verdict, judgement.next)
+    fn outcome(events: &[RecoveryEvent]) -> (Verdict, NextAction) {
+        let judgement = judge(&[], events);
+        (judgement.verdict, judgement.next_action)
     }
 
     #[test]
     fn recovered_link_is_transient_and_the_shelf_is_reused() {
-        let cut = || error(ErrorClass::Link, "transport endpoint is not connected");
-        let mut trials = vec![RecoveryEvent::Failed(cut())];
-        assert_eq!(outcome(&trials), (Verdict::LinkDown, NextAction::Examine));
-        trials.push(failed_examination(ErrorClass::Link, "two readings differ"));
-        assert_eq!(outcome(&trials), (Verdict::LinkDown, NextAction::Examine));
-        trials.push(clean_examination());
-        assert_eq!(outcome(&trials), (Verdict::TransientLink, NextAction::Open));
-        trials.push(RecoveryEvent::Opened(RestartVerdict::Intact { mark: 3, recovered: 4 }));
-        assert_eq!(outcome(&trials), (Verdict::TransientLink, NextAction::Use));
+        let link_error = || error(ErrorClass::Link, "transport endpoint is not connected");
+        let mut events = vec![RecoveryEvent::Failed(link_error())];
+        assert_eq!(outcome(&events), (Verdict::LinkDown, NextAction::Examine));
+        events.push(failed_examination(ErrorClass::Link, "two readings differ"));
+        assert_eq!(outcome(&events), (Verdict::LinkDown, NextAction::Examine));
+        events.push(clean_examination());
+        assert_eq!(outcome(&events), (Verdict::TransientLink, NextAction::Open));
+        events.push(RecoveryEvent::Opened(RestartVerdict::Intact { mark: 3, recovered: 4 }));
+        assert_eq!(outcome(&events), (Verdict::TransientLink, NextAction::Use));
     }
 
     #[test]
     fn misreads_in_use_blame_the_link_unless_every_retry_fails() {
         let incident = |outcome| Incident {
             number: 1,
-            at: std::time::SystemTime::now(),
+            time: std::time::SystemTime::now(),
             column: Column::Blob,
             error: error(ErrorClass::Medium, "checksum mismatch"),
             outcome,
         };
-        let (passing, lasting) = (incident(Reread::RightAt(2)), incident(Reread::WrongEachTime));
+        let (transient, persistent) = (incident(Reread::RightAt(2)), incident(Reread::WrongEachTime));
         let verdict = |incidents: &[Incident]| {
             let judged = judge(incidents, &[]);
-            assert_eq!(judged.next, NextAction::Use);
+            assert_eq!(judged.next_action, NextAction::Use);
             judged.verdict
         };
-        assert_eq!(verdict(std::slice::from_ref(&passing)), Verdict::TransientLink);
-        assert_eq!(verdict(std::slice::from_ref(&lasting)), Verdict::MediaDamage);
-        assert_eq!(verdict(&[lasting, passing]), Verdict::DamagedInFlight);
+        assert_eq!(verdict(std::slice::from_ref(&transient)), Verdict::TransientLink);
+        assert_eq!(verdict(std::slice::from_ref(&persistent)), Verdict::MediaDamage);
+        assert_eq!(verdict(&[persistent, transient]), Verdict::DamagedInFlight);
     }
 
     #[test]
     fn identical_recurring_damage_is_media_damage() {
         let mismatch = || RecoveryEvent::OpenFailed(error(ErrorClass::Medium, "checksum mismatch in 000012.sst"));
-        let mut trials = vec![
+        let mut events = vec![
             clean_examination(),
             mismatch(),
             clean_examination(),
             mismatch(),
             clean_examination(),
         ];
-        assert_eq!(outcome(&trials).1, NextAction::Open);
-        trials.push(mismatch());
-        assert_eq!(outcome(&trials), (Verdict::MediaDamage, NextAction::GiveUp));
+        assert_eq!(outcome(&events).1, NextAction::Open);
+        events.push(mismatch());
+        assert_eq!(outcome(&events), (Verdict::MediaDamage, NextAction::GiveUp));
         // After an earlier link error, the data may have been corrupted while it was written.
-        trials.insert(
+        events.insert(
             0,
             failed_examination(ErrorClass::Link, "the bytes read back differ from those written"),
         );
-        assert_eq!(outcome(&trials), (Verdict::DamagedInFlight, NextAction::GiveUp));
+        assert_eq!(outcome(&events), (Verdict::DamagedInFlight, NextAction::GiveUp));
     }
 
     #[test]
@@ -479,7 +484,7 @@ mod tests {
 
     #[test]
     fn varying_errors_are_not_treated_as_damage() {
-        let trials: Vec<_> = (0..20)
+        let events: Vec<_> = (0..20)
             .flat_map(|number| {
                 [
                     clean_examination(),
@@ -487,7 +492,7 @@ mod tests {
                 ]
             })
             .collect();
-        assert_eq!(outcome(&trials).1, NextAction::Examine);
+        assert_eq!(outcome(&events).1, NextAction::Examine);
     }
 
     #[test]
@@ -510,7 +515,7 @@ mod tests {
     fn row_that_fails_successive_openings_is_damage() {
         let failed = || RecoveryEvent::Failed(error(ErrorClass::Medium, "checksum mismatch in 000012.sst"));
         let opened = || RecoveryEvent::Opened(RestartVerdict::CleanStop);
-        let mut trials = vec![
+        let mut events = vec![
             failed(),
             clean_examination(),
             opened(),
@@ -518,11 +523,11 @@ mod tests {
             clean_examination(),
             opened(),
         ];
-        assert_eq!(outcome(&trials).1, NextAction::Use);
-        trials.push(failed());
-        assert_eq!(outcome(&trials).1, NextAction::Examine);
-        trials.push(clean_examination());
-        assert_eq!(outcome(&trials), (Verdict::MediaDamage, NextAction::GiveUp));
+        assert_eq!(outcome(&events).1, NextAction::Use);
+        events.push(failed());
+        assert_eq!(outcome(&events).1, NextAction::Examine);
+        events.push(clean_examination());
+        assert_eq!(outcome(&events), (Verdict::MediaDamage, NextAction::GiveUp));
     }
 
     fn mismatch(operation: &'static str, computed: u32, offset: u32) -> ShelfError {
@@ -534,24 +539,29 @@ mod tests {
     }
 
     /// The outcome if every read attempt has returned `persistent_error`.
-    fn outcome_after(steady: &ShelfError, trials: &[RecoveryEvent]) -> (Verdict, NextAction) {
+    fn outcome_after(persistent_error: &ShelfError, events: &[RecoveryEvent]) -> (Verdict, NextAction) {
         let incidents = crate::incident::Incidents::default();
-        incidents.record(Column::State, steady.clone(), Reread::WrongEachTime);
-        let judgement = judge(&incidents.after(0), trials);
-        (judgement.verdict, judgement.next)
+        incidents.record(Column::State, persistent_error.clone(), Reread::WrongEachTime);
+        let judgement = judge(&incidents.after(0), events);
+        (judgement.verdict, judgement.next_action)
     }
 
     #[test]
     fn same_checksum_mismatch_after_reopening_is_damage() {
         let (first, again) = (mismatch("scan", 8, 0), mismatch("read", 8, 0));
         let opened = RecoveryEvent::Opened(RestartVerdict::CleanStop);
-        let back = [RecoveryEvent::Failed(first.clone()), clean_examination(), opened];
-        assert_eq!(outcome_after(&first, &back), (Verdict::Unknown, NextAction::Use));
-        let ends_with =
-            |error: &ShelfError| [&back[..], &[RecoveryEvent::Failed(error.clone()), clean_examination()]].concat();
+        let reopened = [RecoveryEvent::Failed(first.clone()), clean_examination(), opened];
+        assert_eq!(outcome_after(&first, &reopened), (Verdict::Unknown, NextAction::Use));
+        let ends_with = |error: &ShelfError| {
+            [
+                &reopened[..],
+                &[RecoveryEvent::Failed(error.clone()), clean_examination()],
+            ]
+            .concat()
+        };
         let damage = (Verdict::MediaDamage, NextAction::GiveUp);
         assert_eq!(outcome_after(&again, &ends_with(&again)), damage);
-        let not_opened = [&back[..2], &[RecoveryEvent::OpenFailed(again.clone())]].concat();
+        let not_opened = [&reopened[..2], &[RecoveryEvent::OpenFailed(again.clone())]].concat();
         assert_eq!(outcome_after(&first, &not_opened), damage);
 
         for other in [mismatch("scan", 9, 0), mismatch("scan", 8, 4096)] {
@@ -596,14 +606,14 @@ mod tests {
                 RecoveryEvent::Opened(RestartVerdict::CleanStop),
             ]
         };
-        let mut trials: Vec<_> = (0..9).flat_map(|_| round()).collect();
-        assert_eq!(outcome(&trials), (Verdict::TransientLink, NextAction::Use));
-        trials.extend([failed(), clean_examination()]);
-        assert_eq!(outcome(&trials), (Verdict::TransientLink, NextAction::Open));
+        let mut events: Vec<_> = (0..9).flat_map(|_| round()).collect();
+        assert_eq!(outcome(&events), (Verdict::TransientLink, NextAction::Use));
+        events.extend([failed(), clean_examination()]);
+        assert_eq!(outcome(&events), (Verdict::TransientLink, NextAction::Open));
     }
 
     #[test]
-    fn newer_program_verdict_overrides_other_symptoms() {
+    fn newer_release_verdict_overrides_other_symptoms() {
         let text = "the shelf is at level 2, which needs holdfast 0.3.0 or later";
         let damage = || RecoveryEvent::OpenFailed(error(ErrorClass::Medium, "checksum mismatch"));
         let RecoveryEvent::Examined(mut found) = failed_examination(ErrorClass::Medium, "mismatch") else {
@@ -620,7 +630,7 @@ mod tests {
             let trials: Vec<_> = (0..9).flat_map(|_| [damage(), last.clone()]).collect();
             let judgement = judge(&[], &trials);
             assert_eq!(
-                (judgement.verdict, judgement.next),
+                (judgement.verdict, judgement.next_action),
                 (Verdict::NewerProgram, NextAction::Examine)
             );
             assert!(judgement.reason.ends_with(text), "{}", judgement.reason);
@@ -665,7 +675,7 @@ mod tests {
         proptest::sample::select(all.to_vec())
     }
 
-    fn trial() -> impl Strategy<Value = RecoveryEvent> {
+    fn any_event() -> impl Strategy<Value = RecoveryEvent> {
         let text = proptest::sample::select(vec!["one", "two"]);
         prop_oneof![
             (class(), text.clone()).prop_map(|(class, text)| RecoveryEvent::Failed(error(class, text))),
@@ -678,25 +688,25 @@ mod tests {
     }
 
     /// Counts the events that had the same result as the last event, including the last event.
-    fn same_as_last(trials: &[RecoveryEvent]) -> usize {
-        let said = |trial: &RecoveryEvent| match trial {
+    fn same_as_last(events: &[RecoveryEvent]) -> usize {
+        let result_of = |trial: &RecoveryEvent| match trial {
             RecoveryEvent::Failed(error) | RecoveryEvent::OpenFailed(error) => Some(error.to_string()),
             RecoveryEvent::Examined(found) => found.findings.last().map(Finding::to_string),
             RecoveryEvent::Opened(_) => None,
         };
-        let last = trials.last().and_then(said);
-        trials.iter().filter(|trial| said(trial) == last).count()
+        let last = events.last().and_then(result_of);
+        events.iter().filter(|trial| result_of(trial) == last).count()
     }
 
     proptest! {
         #[test]
         fn shelf_is_given_up_only_for_recurring_damage_or_lost_writes(
-            trials in proptest::collection::vec(trial(), 0..16),
+            trials in proptest::collection::vec(any_event(), 0..16),
         ) {
             let judgement = judge(&[], &trials);
             prop_assert!(!judgement.reason.is_empty());
             let lost = matches!(trials.last(), Some(RecoveryEvent::Opened(found)) if !found.is_trusted());
-            match judgement.next {
+            match judgement.next_action {
                 NextAction::GiveUp => prop_assert!(lost || same_as_last(&trials) >= SAME_DAMAGE_MAX),
                 NextAction::Open => prop_assert!(matches!(trials.last(), Some(RecoveryEvent::Examined(found)) if found.all_passed())),
                 NextAction::Use => prop_assert!(matches!(trials.last(), Some(RecoveryEvent::Opened(found)) if found.is_trusted())),
@@ -714,7 +724,7 @@ mod tests {
                 _ => RecoveryEvent::OpenFailed(error(ErrorClass::Link, text)),
             }).collect();
             let judgement = judge(&[], &trials);
-            prop_assert_eq!((judgement.verdict, judgement.next), (Verdict::LinkDown, NextAction::Examine));
+            prop_assert_eq!((judgement.verdict, judgement.next_action), (Verdict::LinkDown, NextAction::Examine));
         }
     }
 
@@ -725,7 +735,7 @@ mod tests {
         let lost = RecoveryEvent::Opened(RestartVerdict::LostAcknowledged { mark: 9, recovered: 5 });
         let judgement = judge(&incidents.after(0), std::slice::from_ref(&lost));
         assert_eq!(
-            (judgement.verdict, judgement.next),
+            (judgement.verdict, judgement.next_action),
             (Verdict::DamagedInFlight, NextAction::GiveUp)
         );
         assert_eq!(judge(&[], &[lost]).verdict, Verdict::MediaDamage);

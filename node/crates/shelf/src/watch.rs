@@ -17,7 +17,7 @@ use parking_lot::Mutex;
 
 use crate::engine::{Batch, Column, Engine, EngineSnapshot, KeyRange, RowVisitor};
 use crate::error::ShelfError;
-use crate::limits::ROWS_PER_TOUCH;
+use crate::limits::ROWS_PER_TIMER_RESET;
 
 /// A call that has not returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub struct InFlight {
 
 #[derive(Default)]
 struct Slots {
-    next: u64,
+    last_id: u64,
     running: BTreeMap<u64, (&'static str, Arc<AtomicU64>)>,
 }
 
@@ -68,31 +68,35 @@ impl CallTracker {
     fn enter(&self, operation: &'static str) -> Call<'_> {
         let start = Arc::new(AtomicU64::new(self.now()));
         let mut slots = self.slots.lock();
-        slots.next += 1;
-        let id = slots.next;
+        slots.last_id += 1;
+        let id = slots.last_id;
         slots.running.insert(id, (operation, start.clone()));
-        Call { watch: self, id, start }
+        Call {
+            tracker: self,
+            id,
+            start,
+        }
     }
 }
 
 /// Removes the call from the list when dropped.
 struct Call<'w> {
-    watch: &'w CallTracker,
+    tracker: &'w CallTracker,
     id: u64,
     start: Arc<AtomicU64>,
 }
 
 impl Call<'_> {
-    fn touch(&self) {
-        self.start.store(self.watch.now(), Ordering::Relaxed);
+    fn reset_start_time(&self) {
+        self.start.store(self.tracker.now(), Ordering::Relaxed);
     }
 
     /// Runs a scan's visitor on a row, and periodically resets the start time of the scan.
-    fn visited(&self, visit: &mut RowVisitor<'_>, rows: &mut u32, key: &[u8], value: &[u8]) -> ControlFlow<()> {
+    fn visit_row(&self, visit: &mut RowVisitor<'_>, rows: &mut u32, key: &[u8], value: &[u8]) -> ControlFlow<()> {
         let flow = visit(key, value);
         *rows = rows.wrapping_add(1);
-        if rows.is_multiple_of(ROWS_PER_TOUCH) {
-            self.touch();
+        if rows.is_multiple_of(ROWS_PER_TIMER_RESET) {
+            self.reset_start_time();
         }
         flow
     }
@@ -100,29 +104,29 @@ impl Call<'_> {
 
 impl Drop for Call<'_> {
     fn drop(&mut self) {
-        self.watch.slots.lock().running.remove(&self.id);
+        self.tracker.slots.lock().running.remove(&self.id);
     }
 }
 
 /// An engine whose calls are listed while they run.
 pub(crate) struct WatchedEngine {
     pub(crate) engine: Arc<dyn Engine>,
-    pub(crate) watch: Arc<CallTracker>,
+    pub(crate) tracker: Arc<CallTracker>,
 }
 
 impl Engine for WatchedEngine {
     fn write(&self, batch: &Batch) -> Result<(), ShelfError> {
-        let _call = self.watch.enter("write batch");
+        let _call = self.tracker.enter("write batch");
         self.engine.write(batch)
     }
 
     fn sync(&self) -> Result<(), ShelfError> {
-        let _call = self.watch.enter("sync log");
+        let _call = self.tracker.enter("sync log");
         self.engine.sync()
     }
 
     fn write_unlogged(&self, blobs: &Batch) -> Result<(), ShelfError> {
-        let _call = self.watch.enter("write blobs");
+        let _call = self.tracker.enter("write blobs");
         self.engine.write_unlogged(blobs)
     }
 
@@ -132,27 +136,27 @@ impl Engine for WatchedEngine {
     }
 
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        let _call = self.watch.enter("read");
+        let _call = self.tracker.enter("read");
         self.engine.get(column, key)
     }
 
     fn get_unchecked(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        let _call = self.watch.enter("read unchecked");
+        let _call = self.tracker.enter("read unchecked");
         self.engine.get_unchecked(column, key)
     }
 
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
-        let _call = self.watch.enter("read many");
+        let _call = self.tracker.enter("read many");
         self.engine.multi_get(column, keys)
     }
 
     fn snapshot(&self) -> Result<Arc<dyn EngineSnapshot>, ShelfError> {
-        let _call = self.watch.enter("take snapshot");
+        let _call = self.tracker.enter("take snapshot");
         let snapshot = self.engine.snapshot()?;
-        let (engine, watch) = (self.engine.clone(), self.watch.clone());
+        let (engine, watch) = (self.engine.clone(), self.tracker.clone());
         Ok(Arc::new(WatchedSnapshot {
             snapshot,
-            watch,
+            tracker: watch,
             _engine: engine,
         }))
     }
@@ -162,7 +166,7 @@ impl Engine for WatchedEngine {
     }
 
     fn write_level(&self, mark: &LevelMark) -> Result<(), ShelfError> {
-        let _call = self.watch.enter("write level");
+        let _call = self.tracker.enter("write level");
         self.engine.write_level(mark)
     }
 
@@ -171,10 +175,10 @@ impl Engine for WatchedEngine {
     }
 
     fn scan_uncached(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        let call = self.watch.enter("scan");
+        let call = self.tracker.enter("scan");
         let mut rows = 0;
         self.engine.scan_uncached(column, range, &mut |key, value| {
-            call.visited(visit, &mut rows, key, value)
+            call.visit_row(visit, &mut rows, key, value)
         })
     }
 
@@ -199,35 +203,35 @@ impl Engine for WatchedEngine {
 
 struct WatchedSnapshot {
     snapshot: Arc<dyn EngineSnapshot>,
-    watch: Arc<CallTracker>,
+    tracker: Arc<CallTracker>,
     /// Keeps the engine counted as in use. Dropped after the snapshot.
     _engine: Arc<dyn Engine>,
 }
 
 impl EngineSnapshot for WatchedSnapshot {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        let _call = self.watch.enter("read");
+        let _call = self.tracker.enter("read");
         self.snapshot.get(column, key)
     }
 
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
-        let _call = self.watch.enter("read many");
+        let _call = self.tracker.enter("read many");
         self.snapshot.multi_get(column, keys)
     }
 
     fn scan(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        let call = self.watch.enter("scan");
+        let call = self.tracker.enter("scan");
         let mut rows = 0;
         self.snapshot.scan(column, range, &mut |key, value| {
-            call.visited(visit, &mut rows, key, value)
+            call.visit_row(visit, &mut rows, key, value)
         })
     }
 
     fn scan_reverse(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        let call = self.watch.enter("scan");
+        let call = self.tracker.enter("scan");
         let mut rows = 0;
         self.snapshot.scan_reverse(column, range, &mut |key, value| {
-            call.visited(visit, &mut rows, key, value)
+            call.visit_row(visit, &mut rows, key, value)
         })
     }
 }
@@ -242,7 +246,7 @@ mod tests {
         assert_eq!(watch.oldest(), None);
         let sync = watch.enter("sync log");
         let read = watch.enter("read");
-        read.touch();
+        read.reset_start_time();
         assert_eq!(watch.oldest().map(|call| call.operation), Some("sync log"));
         drop(sync);
         assert_eq!(watch.oldest().map(|call| call.operation), Some("read"));

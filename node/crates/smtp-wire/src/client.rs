@@ -28,7 +28,7 @@ pub use self::outcome::{Failure, Outcome, UnmetRequirement};
 pub use self::reply::Reply;
 use self::reply::ReplyReader;
 use self::transaction::Transaction;
-use crate::limits::{FINAL_REPLY_WITHIN, REPLY_WITHIN};
+use crate::limits::{FINAL_REPLY_TIMEOUT, REPLY_TIMEOUT};
 
 /// The initial settings of a connection.
 #[derive(Clone, Debug)]
@@ -90,13 +90,13 @@ pub struct Client {
     reader: ReplyReader,
     output: BytesMut,
     /// Commands without a reply, oldest first.
-    due: VecDeque<Due>,
+    pending_commands: VecDeque<PendingCommand>,
     /// How many of the newest commands in `pending_commands` are still in `output`.
-    unsent: usize,
+    unsent_count: usize,
     /// Whether the server may still hold a transaction that got no message.
     needs_reset: bool,
     /// Outcomes that [`Step::Done`] has not reported yet.
-    done: Option<Vec<Outcome>>,
+    unreported_outcomes: Option<Vec<Outcome>>,
 }
 
 #[derive(Debug)]
@@ -110,7 +110,7 @@ enum Phase {
 
 /// A command that awaits its reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Due {
+enum PendingCommand {
     Opening(opening::Command),
     Transaction(transaction::Command),
 }
@@ -126,10 +126,10 @@ impl Client {
             extensions: Extensions::default(),
             reader: ReplyReader::default(),
             output: BytesMut::new(),
-            due: [Due::Opening(opening::Command::Connect)].into(),
-            unsent: 0,
+            pending_commands: [PendingCommand::Opening(opening::Command::Connect)].into(),
+            unsent_count: 0,
             needs_reset: false,
-            done: None,
+            unreported_outcomes: None,
         }
     }
 
@@ -144,23 +144,23 @@ impl Client {
 
     /// What to do next.
     pub fn step(&mut self) -> Step {
-        if let Some(outcomes) = self.done.take() {
+        if let Some(outcomes) = self.unreported_outcomes.take() {
             return Step::Done(outcomes);
         }
         match &self.phase {
-            Phase::Opening => Step::Read(REPLY_WITHIN),
+            Phase::Opening => Step::Read(REPLY_TIMEOUT),
             Phase::Handshake => Step::StartTls,
             Phase::Ready => Step::Ready,
             Phase::Sending(transaction) if self.wants_content(transaction) => Step::Content,
-            Phase::Sending(transaction) if transaction.is_complete => Step::Read(FINAL_REPLY_WITHIN),
-            Phase::Sending(_) => Step::Read(REPLY_WITHIN),
+            Phase::Sending(transaction) if transaction.is_complete => Step::Read(FINAL_REPLY_TIMEOUT),
+            Phase::Sending(_) => Step::Read(REPLY_TIMEOUT),
             Phase::Failed(failure) => Step::Failed(failure.clone()),
         }
     }
 
     /// The bytes to be sent to the server. Empty when there are none.
     pub fn take_output(&mut self) -> Bytes {
-        self.unsent = 0;
+        self.unsent_count = 0;
         // An idle connection keeps no buffer.
         std::mem::take(&mut self.output).freeze()
     }
@@ -170,7 +170,7 @@ impl Client {
         while !bytes.is_empty() && !matches!(self.phase, Phase::Handshake | Phase::Failed(_)) {
             match self.reader.read(&mut bytes) {
                 Ok(None) => {}
-                Ok(Some(reply)) => self.take_reply(reply),
+                Ok(Some(reply)) => self.handle_reply(reply),
                 Err(failure) => self.fail(failure),
             }
         }
@@ -179,7 +179,7 @@ impl Client {
     /// Call when the connection breaks or the caller abandons it. An open transaction ends with the outcomes known so far.
     pub fn fail(&mut self, failure: Failure) {
         match std::mem::replace(&mut self.phase, Phase::Failed(failure.clone())) {
-            Phase::Sending(transaction) => self.done = Some(transaction.cut_off(&failure)),
+            Phase::Sending(transaction) => self.unreported_outcomes = Some(transaction.abort(&failure)),
             first @ Phase::Failed(_) => self.phase = first,
             Phase::Opening | Phase::Handshake | Phase::Ready => {}
         }
@@ -189,7 +189,7 @@ impl Client {
     /// Whether [`Client::begin`] may be called.
     #[must_use]
     pub fn is_ready(&self) -> bool {
-        matches!(self.phase, Phase::Ready) && self.done.is_none()
+        matches!(self.phase, Phase::Ready) && self.unreported_outcomes.is_none()
     }
 
     /// Whether the server supports the DSN extension (RFC 3461).
@@ -214,37 +214,37 @@ impl Client {
     #[must_use]
     pub fn is_lost_at_ehlo(&self) -> bool {
         matches!(self.phase, Phase::Failed(Failure::Lost(_)))
-            && self.due.front() == Some(&Due::Opening(opening::Command::Ehlo))
+            && self.pending_commands.front() == Some(&PendingCommand::Opening(opening::Command::Ehlo))
     }
 
     /// Returns the final bytes to send, which are empty unless the client is ready. The caller need not wait for a reply.
     pub fn quit(&mut self) -> &'static [u8] {
-        let last: &[u8] = if self.is_ready() { b"QUIT\r\n" } else { b"" };
+        let final_bytes: &[u8] = if self.is_ready() { b"QUIT\r\n" } else { b"" };
         self.fail(Failure::Lost("the client has quit".to_owned()));
-        last
+        final_bytes
     }
 
-    fn take_reply(&mut self, reply: Reply) {
+    fn handle_reply(&mut self, reply: Reply) {
         // RFC 5321 3.8: 421 may arrive at any time.
         if reply.code() == 421 {
             return self.fail(Failure::Refused(reply));
         }
-        let is_asked = self.due.len() > self.unsent;
-        match self.due.pop_front().filter(|_| is_asked) {
-            Some(Due::Opening(command)) => self.open_on(command, reply),
-            Some(Due::Transaction(command)) => self.send_on(command, reply),
+        let is_solicited = self.pending_commands.len() > self.unsent_count;
+        match self.pending_commands.pop_front().filter(|_| is_solicited) {
+            Some(PendingCommand::Opening(command)) => self.handle_opening_reply(command, reply),
+            Some(PendingCommand::Transaction(command)) => self.handle_transaction_reply(command, reply),
             None => self.fail(Failure::OutOfTurn(reply)),
         }
     }
 
-    fn say(&mut self, line: &str, due: Due) {
+    fn write_command(&mut self, line: &str, command: PendingCommand) {
         self.output.put_slice(line.as_bytes());
         self.output.put_slice(b"\r\n");
-        self.expect(due);
+        self.expect_reply(command);
     }
 
-    fn expect(&mut self, due: Due) {
-        self.due.push_back(due);
-        self.unsent += 1;
+    fn expect_reply(&mut self, command: PendingCommand) {
+        self.pending_commands.push_back(command);
+        self.unsent_count += 1;
     }
 }

@@ -107,16 +107,16 @@ impl Command {
             b"LHLO" => hello::read(HelloVerb::Lhlo, argument),
             b"MAIL" => mail::read(argument),
             b"RCPT" => rcpt::read(argument),
-            b"DATA" => alone(Self::Data, argument),
+            b"DATA" => without_argument(Self::Data, argument),
             b"BDAT" => bdat::read(argument),
-            b"RSET" => alone(Self::Reset, argument),
+            b"RSET" => without_argument(Self::Reset, argument),
             b"NOOP" => Ok(Self::Noop),
-            b"QUIT" => alone(Self::Quit, argument),
+            b"QUIT" => without_argument(Self::Quit, argument),
             b"VRFY" if argument.is_empty() => Err(BadCommand::Usage("VRFY name")),
             b"VRFY" => Ok(Self::Verify),
             b"EXPN" => Ok(Self::Expand),
             b"HELP" => Ok(Self::Help),
-            b"STARTTLS" => alone(Self::StartTls, argument),
+            b"STARTTLS" => without_argument(Self::StartTls, argument),
             b"AUTH" => auth::read(argument),
             other if OTHER_PROTOCOLS.contains(&other) => Err(BadCommand::OtherProtocol),
             _ => Err(BadCommand::Unknown),
@@ -124,7 +124,7 @@ impl Command {
     }
 }
 
-fn alone(command: Command, argument: &[u8]) -> Result<Command, BadCommand> {
+fn without_argument(command: Command, argument: &[u8]) -> Result<Command, BadCommand> {
     if argument.is_empty() {
         Ok(command)
     } else {
@@ -144,8 +144,8 @@ fn parameters(rest: &[u8]) -> Option<impl Iterator<Item = (Vec<u8>, Option<&[u8]
     if !rest.is_empty() && !rest.starts_with(b" ") {
         return None;
     }
-    let words = rest.split(|byte| *byte == b' ').filter(|word| !word.is_empty());
-    Some(words.map(|word| match word.iter().position(|byte| *byte == b'=') {
+    let tokens = rest.split(|byte| *byte == b' ').filter(|word| !word.is_empty());
+    Some(tokens.map(|word| match word.iter().position(|byte| *byte == b'=') {
         Some(at) => (word[..at].to_ascii_uppercase(), Some(&word[at + 1..])),
         None => (word.to_ascii_uppercase(), None),
     }))
@@ -164,7 +164,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn verbs_are_read_in_any_case_and_with_spaces_behind() {
+    fn verbs_are_case_insensitive_and_allow_trailing_spaces() {
         assert_eq!(Command::read(b"daTa  "), Ok(Command::Data));
         assert_eq!(Command::read(b"NOOP and so on"), Ok(Command::Noop));
         assert_eq!(Command::read(b"RSET now"), Err(BadCommand::NoArgumentAllowed));

@@ -10,7 +10,7 @@ use memchr::memchr2;
 
 /// The state of the decoder.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum At {
+enum State {
     #[default]
     LineStart,
     /// After a dot at the start of a line.
@@ -29,7 +29,7 @@ enum At {
 /// Decodes the data of one message.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct DotDecoder {
-    at: At,
+    state: State,
 }
 
 /// The progress of one call to the decoder.
@@ -37,7 +37,7 @@ pub(crate) struct DotDecoder {
 pub(crate) struct Decoded {
     pub(crate) consumed: usize,
     /// The data has ended. The remaining input is commands.
-    pub(crate) is_over: bool,
+    pub(crate) has_ended: bool,
 }
 
 impl DotDecoder {
@@ -45,35 +45,35 @@ impl DotDecoder {
     pub(crate) fn decode(&mut self, input: &[u8], message: &mut Vec<u8>) -> Decoded {
         let mut pos = 0;
         while let Some(&byte) = input.get(pos) {
-            match (self.at, byte) {
-                (At::LineStart, b'.') => self.at = At::Dot,
-                (At::Dot, b'\r') => self.at = At::DotCr,
-                (At::DotCr, b'\n') => {
-                    self.at = At::LineStart;
+            match (self.state, byte) {
+                (State::LineStart, b'.') => self.state = State::Dot,
+                (State::Dot, b'\r') => self.state = State::DotCr,
+                (State::DotCr, b'\n') => {
+                    self.state = State::LineStart;
                     return Decoded {
                         consumed: pos + 1,
-                        is_over: true,
+                        has_ended: true,
                     };
                 }
-                (At::DotCr, _) => {
+                (State::DotCr, _) => {
                     message.push(b'\r');
-                    self.at = At::Cr;
+                    self.state = State::Cr;
                     continue;
                 }
-                (At::Cr, b'\n') => {
+                (State::Cr, b'\n') => {
                     message.push(b'\n');
-                    self.at = At::LineStart;
+                    self.state = State::LineStart;
                 }
-                (At::BareLf, b'.') => self.at = At::BareDot,
-                (At::BareDot, byte) => {
+                (State::BareLf, b'.') => self.state = State::BareDot,
+                (State::BareDot, byte) => {
                     message.push(b'.');
-                    self.at = At::Line;
+                    self.state = State::Line;
                     if byte != b'.' {
                         continue;
                     }
                 }
                 _ => {
-                    pos += self.pass_line(&input[pos..], message);
+                    pos += self.copy_line(&input[pos..], message);
                     continue;
                 }
             }
@@ -81,20 +81,20 @@ impl DotDecoder {
         }
         Decoded {
             consumed: pos,
-            is_over: false,
+            has_ended: false,
         }
     }
 
     /// Copies the input through the next CR or LF.
-    fn pass_line(&mut self, input: &[u8], message: &mut Vec<u8>) -> usize {
-        let (taken, at) = match memchr2(b'\r', b'\n', input) {
-            Some(end) if input[end] == b'\r' => (end + 1, At::Cr),
-            Some(end) => (end + 1, At::BareLf),
-            None => (input.len(), At::Line),
+    fn copy_line(&mut self, input: &[u8], message: &mut Vec<u8>) -> usize {
+        let (consumed, at) = match memchr2(b'\r', b'\n', input) {
+            Some(end) if input[end] == b'\r' => (end + 1, State::Cr),
+            Some(end) => (end + 1, State::BareLf),
+            None => (input.len(), State::Line),
         };
-        message.extend_from_slice(&input[..taken]);
-        self.at = at;
-        taken
+        message.extend_from_slice(&input[..consumed]);
+        self.state = at;
+        consumed
     }
 }
 
@@ -109,7 +109,7 @@ mod tests {
         for piece in input.chunks(step) {
             let decoded = decoder.decode(piece, &mut message);
             consumed += decoded.consumed;
-            if decoded.is_over {
+            if decoded.has_ended {
                 return (message, Some(consumed));
             }
         }
@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn a_dot_is_taken_off_each_line_and_nothing_else() {
+    fn only_the_leading_dot_of_a_line_is_removed() {
         for step in 1..8 {
             let (message, end) = decode(b"..a\r\n...\r\n.b\r\nc.\r\n.\rd\r\n.\r\n", step);
             assert_eq!(message, b".a\r\n..\r\nb\r\nc.\r\n\rd\r\n");

@@ -12,7 +12,7 @@
 
 use bytes::{BufMut, Bytes, BytesMut};
 
-use crate::limits::LINE_BYTES_ADVISED;
+use crate::limits::RECOMMENDED_LINE_BYTES_MAX;
 
 const LINE_END: &[u8] = b"\r\n";
 /// How the first line of a message in an mbox begins.
@@ -24,13 +24,13 @@ const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 /// Repairs the end of the header in one streamed message.
 #[derive(Clone, Debug)]
 pub(crate) struct HeaderEnd {
-    at: At,
+    state: State,
     /// Buffered input that may begin the body: at most two lines, neither longer than [`RECOMMENDED_LINE_BYTES_MAX`].
-    held: Bytes,
+    buffered: Bytes,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum At {
+enum State {
     FirstLine,
     LineStart,
     /// Within a line of the header.
@@ -40,7 +40,7 @@ enum At {
 
 /// The role of a line in a header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Kind {
+enum LineKind {
     /// The start or continuation of a field.
     Field,
     Empty,
@@ -52,84 +52,84 @@ enum Kind {
 impl HeaderEnd {
     pub(crate) fn new() -> Self {
         Self {
-            at: At::FirstLine,
-            held: Bytes::new(),
+            state: State::FirstLine,
+            buffered: Bytes::new(),
         }
     }
 
     /// Consumes the next bytes and returns the output that is ready.
     pub(crate) fn push(&mut self, bytes: Bytes) -> Bytes {
-        if self.at == At::Body {
+        if self.state == State::Body {
             return bytes;
         }
-        let bytes = match self.held.is_empty() {
+        let bytes = match self.buffered.is_empty() {
             true => bytes,
-            false => joined(&[&self.held, &bytes]),
+            false => concat_bytes(&[&self.buffered, &bytes]),
         };
-        self.pass(bytes, false)
+        self.process(bytes, false)
     }
 
     /// Ends the message and returns the buffered bytes.
     pub(crate) fn finish(&mut self) -> Bytes {
-        let held = std::mem::take(&mut self.held);
-        self.pass(held, true)
+        let remainder = std::mem::take(&mut self.buffered);
+        self.process(remainder, true)
     }
 
-    fn pass(&mut self, mut bytes: Bytes, is_all: bool) -> Bytes {
-        let mut done = 0;
-        while self.at != At::Body && done < bytes.len() {
-            let rest = &bytes[done..];
-            if self.at == At::Line {
-                done += line_len(rest).unwrap_or(rest.len());
-                self.at = if bytes[..done].ends_with(b"\n") {
-                    At::LineStart
+    fn process(&mut self, mut bytes: Bytes, is_final: bool) -> Bytes {
+        let mut offset = 0;
+        while self.state != State::Body && offset < bytes.len() {
+            let rest = &bytes[offset..];
+            if self.state == State::Line {
+                offset += line_len(rest).unwrap_or(rest.len());
+                self.state = if bytes[..offset].ends_with(b"\n") {
+                    State::LineStart
                 } else {
-                    At::Line
+                    State::Line
                 };
                 continue;
             }
-            match kind(rest, self.at == At::FirstLine, is_all) {
-                Kind::Field => self.at = At::Line,
-                Kind::Empty => self.at = At::Body,
-                Kind::Unknown => break,
-                Kind::Other if self.at == At::FirstLine && is_mailbox_line(rest) => {
-                    self.at = At::Line;
-                    bytes = joined(&[MAILBOX_LINE_FIELD, rest]);
+            match classify_line(rest, self.state == State::FirstLine, is_final) {
+                LineKind::Field => self.state = State::Line,
+                LineKind::Empty => self.state = State::Body,
+                LineKind::Unknown => break,
+                LineKind::Other if self.state == State::FirstLine && is_mailbox_line(rest) => {
+                    self.state = State::Line;
+                    bytes = concat_bytes(&[MAILBOX_LINE_FIELD, rest]);
                 }
-                Kind::Other => match self.is_broken_off(rest, is_all) {
+                LineKind::Other => match self.is_continuation(rest, is_final) {
                     None => break,
-                    Some(true) => self.at = At::Line,
+                    Some(true) => self.state = State::Line,
                     Some(false) => {
-                        self.at = At::Body;
-                        bytes = joined(&[&bytes[..done], LINE_END, rest]);
+                        self.state = State::Body;
+                        bytes = concat_bytes(&[&bytes[..offset], LINE_END, rest]);
                     }
                 },
             }
         }
-        self.held = match self.at {
-            At::Body => Bytes::new(),
-            _ => bytes.split_off(done),
+        self.buffered = match self.state {
+            State::Body => Bytes::new(),
+            _ => bytes.split_off(offset),
         };
         bytes
     }
 
     /// Whether the non-field `line` continues the previous line. `None` if more input is needed.
-    fn is_broken_off(&self, line: &[u8], is_all: bool) -> Option<bool> {
-        if self.at == At::FirstLine {
+    fn is_continuation(&self, line: &[u8], is_final: bool) -> Option<bool> {
+        if self.state == State::FirstLine {
             return Some(false);
         }
         match line_len(line) {
-            Some(len) if len <= LINE_BYTES_ADVISED => match kind(&line[len..], false, is_all) {
-                Kind::Unknown => None,
-                next => Some(next != Kind::Other),
+            Some(len) if len <= RECOMMENDED_LINE_BYTES_MAX => match classify_line(&line[len..], false, is_final) {
+                LineKind::Unknown => None,
+                next => Some(next != LineKind::Other),
             },
-            None if !is_all && line.len() <= LINE_BYTES_ADVISED => None,
+            None if !is_final && line.len() <= RECOMMENDED_LINE_BYTES_MAX => None,
             _ => Some(false),
         }
     }
 }
 
-fn joined(parts: &[&[u8]]) -> Bytes {
+fn concat_bytes(parts: &[&[u8]]) -> Bytes {
     let mut whole = BytesMut::with_capacity(parts.iter().map(|part| part.len()).sum());
     parts.iter().for_each(|part| whole.put_slice(part));
     whole.freeze()
@@ -145,37 +145,37 @@ fn is_mailbox_line(line: &[u8]) -> bool {
 }
 
 /// Classifies the line at the start of `bytes`. `is_final` means that no more input follows.
-fn kind(bytes: &[u8], is_first: bool, is_all: bool) -> Kind {
-    let known_later = if is_all { Kind::Other } else { Kind::Unknown };
+fn classify_line(bytes: &[u8], is_first: bool, is_final: bool) -> LineKind {
+    let undecided = if is_final { LineKind::Other } else { LineKind::Unknown };
     let (Some(&first), second) = (bytes.first(), bytes.get(1)) else {
-        return known_later;
+        return undecided;
     };
     match (first, second) {
-        (b'\r', Some(b'\n')) => return Kind::Empty,
-        (b'\r', None) => return known_later,
-        (b' ' | b'\t', _) if !is_first => return Kind::Field,
+        (b'\r', Some(b'\n')) => return LineKind::Empty,
+        (b'\r', None) => return undecided,
+        (b' ' | b'\t', _) if !is_first => return LineKind::Field,
         _ => {}
     }
     if is_first && BYTE_ORDER_MARK.starts_with(bytes) {
-        return known_later;
+        return undecided;
     }
     let bytes = bytes
         .strip_prefix(BYTE_ORDER_MARK)
         .filter(|_| is_first)
         .unwrap_or(bytes);
-    let name = bytes
+    let name_len = bytes
         .iter()
         .take_while(|byte| matches!(byte, b'!'..=b'~') && **byte != b':')
         .count();
-    let blanks = bytes[name..]
+    let blanks = bytes[name_len..]
         .iter()
         .take_while(|byte| matches!(byte, b' ' | b'\t'))
         .count();
-    match bytes.get(name + blanks) {
-        _ if name == 0 || name + blanks > LINE_BYTES_ADVISED => Kind::Other,
-        Some(b':') => Kind::Field,
-        Some(_) => Kind::Other,
-        None => known_later,
+    match bytes.get(name_len + blanks) {
+        _ if name_len == 0 || name_len + blanks > RECOMMENDED_LINE_BYTES_MAX => LineKind::Other,
+        Some(b':') => LineKind::Field,
+        Some(_) => LineKind::Other,
+        None => undecided,
     }
 }
 
@@ -183,18 +183,18 @@ fn kind(bytes: &[u8], is_first: bool, is_all: bool) -> Kind {
 mod tests {
     use super::*;
 
-    fn ended(message: &str, step: usize) -> String {
+    fn repair_header_end(message: &str, step: usize) -> String {
         let (mut header, mut whole) = (HeaderEnd::new(), Vec::new());
         for piece in message.as_bytes().chunks(step) {
             whole.extend_from_slice(&header.push(Bytes::copy_from_slice(piece)));
-            assert!(header.held.len() <= 2 * LINE_BYTES_ADVISED + step);
+            assert!(header.buffered.len() <= 2 * RECOMMENDED_LINE_BYTES_MAX + step);
         }
         whole.extend_from_slice(&header.finish());
         String::from_utf8(whole).expect("a text")
     }
 
     #[test]
-    fn a_text_that_is_no_header_gets_the_empty_line_before_it() {
+    fn empty_line_is_inserted_before_non_header_text() {
         let long = format!("|{}\r\n", "x".repeat(5_000));
         for (header, body) in [
             ("", "Backup failed on db1\r\n"),
@@ -212,7 +212,7 @@ mod tests {
         ] {
             for step in [1, 2, 3, 7, 10_000] {
                 assert_eq!(
-                    ended(&format!("{header}{body}"), step),
+                    repair_header_end(&format!("{header}{body}"), step),
                     format!("{header}\r\n{body}"),
                     "by {step}"
                 );
@@ -225,13 +225,17 @@ mod tests {
         for first in ["From a@b Mon Dec 21 10:00:00 2026", ">From a@b"] {
             let message = format!("{first}\r\nSubject: a\r\n\r\nFrom here on\r\n");
             for step in [1, 2, 3, 7, 10_000] {
-                assert_eq!(ended(&message, step), format!("X-Mailbox-Line: {message}"), "by {step}");
+                assert_eq!(
+                    repair_header_end(&message, step),
+                    format!("X-Mailbox-Line: {message}"),
+                    "by {step}"
+                );
             }
         }
     }
 
     #[test]
-    fn everything_else_stays_as_it_is() {
+    fn other_messages_are_unchanged() {
         for message in [
             "",
             "\r\n",
@@ -245,7 +249,7 @@ mod tests {
             "Subject: a\r\nbroken off\r\n and folded\r\nTo: b\r\n\r\ntext\r\n",
         ] {
             for step in [1, 2, 3, 7, 10_000] {
-                assert_eq!(ended(message, step), message, "by {step}");
+                assert_eq!(repair_header_end(message, step), message, "by {step}");
             }
         }
     }

@@ -6,18 +6,18 @@ pub(crate) struct HopCounter {
     /// How much of `RECEIVED_PREFIX` the current line has matched. `None` once the line can no longer match.
     matched: Option<usize>,
     is_line_empty: bool,
-    is_over: bool,
+    has_header_ended: bool,
     count: u32,
 }
 
-const NAME: &[u8] = b"received:";
+const RECEIVED_PREFIX: &[u8] = b"received:";
 
 impl HopCounter {
     pub(crate) fn new() -> Self {
         Self {
             matched: Some(0),
             is_line_empty: true,
-            is_over: false,
+            has_header_ended: false,
             count: 0,
         }
     }
@@ -25,11 +25,11 @@ impl HopCounter {
     /// Takes the next bytes of a message whose lines end with CR LF.
     pub(crate) fn push(&mut self, bytes: &[u8]) {
         for byte in bytes {
-            if self.is_over {
+            if self.has_header_ended {
                 return;
             }
             match byte {
-                b'\n' if self.is_line_empty => self.is_over = true,
+                b'\n' if self.is_line_empty => self.has_header_ended = true,
                 b'\n' => (self.matched, self.is_line_empty) = (Some(0), true),
                 b'\r' => {}
                 byte => self.step(*byte),
@@ -40,10 +40,10 @@ impl HopCounter {
     fn step(&mut self, byte: u8) {
         self.is_line_empty = false;
         self.matched = match self.matched {
-            Some(at) if NAME[at].eq_ignore_ascii_case(&byte) => Some(at + 1),
+            Some(at) if RECEIVED_PREFIX[at].eq_ignore_ascii_case(&byte) => Some(at + 1),
             _ => None,
         };
-        if self.matched == Some(NAME.len()) {
+        if self.matched == Some(RECEIVED_PREFIX.len()) {
             self.count += 1;
             self.matched = None;
         }
@@ -59,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fields_count_in_the_header_and_nowhere_else() {
+    fn only_received_fields_in_the_header_are_counted() {
         let message =
             b"Received: a\r\n\tReceived: folded\r\nX-Received: b\r\nRECEIVED: c\r\nReceive\r\n\r\nReceived: d\r\n";
         for step in 1..20 {

@@ -8,7 +8,7 @@ use memchr::memchr3;
 
 use crate::header_end::HeaderEnd;
 use crate::hops::HopCounter;
-use crate::limits::{LINE_BYTES_ADVISED, RECEIVED_FIELDS_MAX};
+use crate::limits::{RECEIVED_FIELDS_MAX, RECOMMENDED_LINE_BYTES_MAX};
 use crate::line_ends::LineEnds;
 use crate::replies;
 use crate::reply::Reply;
@@ -31,7 +31,7 @@ impl Fault {
         match self {
             Self::Nul => replies::nul_byte(),
             Self::TooLarge => replies::too_large(),
-            Self::Loop => replies::looping(),
+            Self::Loop => replies::mail_loop(),
         }
     }
 }
@@ -52,7 +52,7 @@ pub struct MessageFacts {
 pub(crate) struct MessageValidator {
     /// Octets after line endings are repaired. The size limit applies to this count, which does not depend on chunking.
     bytes: u64,
-    kept_bytes: u64,
+    stored_bytes: u64,
     bytes_max: u64,
     header: HeaderEnd,
     hops: HopCounter,
@@ -64,8 +64,8 @@ pub(crate) struct MessageValidator {
 #[derive(Clone, Copy, Debug, Default)]
 struct Lines {
     /// Octets since the last line end.
-    open_bytes: usize,
-    long: u64,
+    current_line_bytes: usize,
+    long_count: u64,
 }
 
 impl Lines {
@@ -73,9 +73,10 @@ impl Lines {
     fn after(mut self, mut bytes: &[u8]) -> Option<Self> {
         while let Some(end) = memchr3(0, b'\r', b'\n', bytes) {
             bytes = bytes[end..].strip_prefix(b"\r\n")?;
-            self.long += u64::from(std::mem::take(&mut self.open_bytes) + end > LINE_BYTES_ADVISED);
+            self.long_count +=
+                u64::from(std::mem::take(&mut self.current_line_bytes) + end > RECOMMENDED_LINE_BYTES_MAX);
         }
-        self.open_bytes += bytes.len();
+        self.current_line_bytes += bytes.len();
         Some(self)
     }
 }
@@ -84,7 +85,7 @@ impl MessageValidator {
     pub(crate) fn new(bytes_max: u64) -> Self {
         Self {
             bytes: 0,
-            kept_bytes: 0,
+            stored_bytes: 0,
             bytes_max,
             header: HeaderEnd::new(),
             hops: HopCounter::new(),
@@ -96,44 +97,44 @@ impl MessageValidator {
     /// Consumes the next bytes and returns those to store. Must not be called again after a fault.
     pub(crate) fn push(&mut self, bytes: Bytes) -> Result<Bytes, Fault> {
         // Fast path: nearly all mail is well-formed and needs only this one pass.
-        if bytes.len() <= self.room()
+        if bytes.len() <= self.remaining_bytes()
             && let Some(lines) = self.lines.after(&bytes)
-            && self.line_ends.pass(&bytes)
+            && self.line_ends.try_fast_path(&bytes)
         {
             self.lines = lines;
-            return self.take_checked(bytes);
+            return self.push_checked(bytes);
         }
-        let mended = self.line_ends.repair(&bytes);
-        self.take_repaired(mended)
+        let repaired = self.line_ends.repair(&bytes);
+        self.push_repaired(repaired)
     }
 
-    fn room(&self) -> usize {
+    fn remaining_bytes(&self) -> usize {
         usize::try_from(self.bytes_max.saturating_sub(self.bytes)).unwrap_or(usize::MAX)
     }
 
-    fn take_repaired(&mut self, mut bytes: Bytes) -> Result<Bytes, Fault> {
-        if bytes.len() <= self.room() {
+    fn push_repaired(&mut self, mut bytes: Bytes) -> Result<Bytes, Fault> {
+        if bytes.len() <= self.remaining_bytes() {
             self.lines = self.lines.after(&bytes).ok_or(Fault::Nul)?;
-            return self.take_checked(bytes);
+            return self.push_checked(bytes);
         }
         // A fault before the size limit takes precedence, so the result does not depend on chunking.
-        bytes.truncate(self.room());
+        bytes.truncate(self.remaining_bytes());
         if bytes.contains(&0) {
             return Err(Fault::Nul);
         }
-        self.take_checked(bytes).and(Err(Fault::TooLarge))
+        self.push_checked(bytes).and(Err(Fault::TooLarge))
     }
 
-    fn take_checked(&mut self, bytes: Bytes) -> Result<Bytes, Fault> {
+    fn push_checked(&mut self, bytes: Bytes) -> Result<Bytes, Fault> {
         self.bytes += bytes.len() as u64;
-        let kept = self.header.push(bytes);
-        self.count(&kept)?;
-        Ok(kept)
+        let output = self.header.push(bytes);
+        self.count_output(&output)?;
+        Ok(output)
     }
 
-    fn count(&mut self, kept: &[u8]) -> Result<(), Fault> {
-        self.kept_bytes += kept.len() as u64;
-        self.hops.push(kept);
+    fn count_output(&mut self, output: &[u8]) -> Result<(), Fault> {
+        self.stored_bytes += output.len() as u64;
+        self.hops.push(output);
         match self.hops.count() > RECEIVED_FIELDS_MAX {
             true => Err(Fault::Loop),
             false => Ok(()),
@@ -147,14 +148,14 @@ impl MessageValidator {
 
     /// Ends the message and returns the last bytes to store.
     pub(crate) fn finish(&mut self) -> Result<(Bytes, MessageFacts), Fault> {
-        let line_end = self.take_repaired(self.line_ends.finish())?;
+        let line_end = self.push_repaired(self.line_ends.finish())?;
         let last = self.header.finish();
-        self.count(&last)?;
-        let is_last_long = self.lines.open_bytes > LINE_BYTES_ADVISED;
+        self.count_output(&last)?;
+        let is_last_long = self.lines.current_line_bytes > RECOMMENDED_LINE_BYTES_MAX;
         let facts = MessageFacts {
-            bytes: self.kept_bytes,
+            bytes: self.stored_bytes,
             received_fields: self.hops.count(),
-            long_lines: self.lines.long + u64::from(is_last_long),
+            long_lines: self.lines.long_count + u64::from(is_last_long),
         };
         Ok(([line_end, last].concat().into(), facts))
     }
@@ -166,14 +167,14 @@ mod tests {
 
     /// Feeds `message` in pieces and returns the bytes to store.
     fn take(message: &[u8], bytes_max: u64, step: usize) -> Result<(Vec<u8>, MessageFacts), Fault> {
-        let (mut intake, mut kept) = (MessageValidator::new(bytes_max), Vec::new());
+        let (mut validator, mut stored) = (MessageValidator::new(bytes_max), Vec::new());
         for piece in message.chunks(step) {
-            kept.extend_from_slice(&intake.push(Bytes::copy_from_slice(piece))?);
+            stored.extend_from_slice(&validator.push(Bytes::copy_from_slice(piece))?);
         }
-        let (last, facts) = intake.finish()?;
-        kept.extend_from_slice(&last);
-        assert_eq!(facts.bytes, kept.len() as u64);
-        Ok((kept, facts))
+        let (last, facts) = validator.finish()?;
+        stored.extend_from_slice(&last);
+        assert_eq!(facts.bytes, stored.len() as u64);
+        Ok((stored, facts))
     }
 
     fn check(message: &[u8], bytes_max: u64, step: usize) -> Result<MessageFacts, Fault> {
@@ -181,9 +182,9 @@ mod tests {
     }
 
     #[test]
-    fn a_lone_carriage_return_is_mended_and_begins_no_field() {
+    fn lone_carriage_return_is_repaired_and_begins_no_field() {
         for step in 1..40 {
-            for (message, kept) in [
+            for (message, expected) in [
                 ("A: b\r\r\nC: d\r\r\n\r\r\none\r\r\r\n", "A: b\r\nC: d\r\n\r\none\r\n"),
                 (
                     "A: b\r\n\r\n10%\r20%\r\rdone\r",
@@ -196,7 +197,7 @@ mod tests {
             ] {
                 assert_eq!(
                     take(message.as_bytes(), 100, step).unwrap().0,
-                    kept.as_bytes(),
+                    expected.as_bytes(),
                     "{message:?} by {step}"
                 );
             }
@@ -205,19 +206,19 @@ mod tests {
     }
 
     #[test]
-    fn what_lacks_a_line_end_or_the_empty_line_gets_it_however_the_message_is_cut() {
+    fn missing_line_end_or_empty_line_is_added_for_any_chunking() {
         for step in 1..6 {
-            for (message, kept) in [
+            for (message, expected) in [
                 (&b"\na\r\nb\n\n\r\n\nc"[..], &b"\r\na\r\nb\r\n\r\n\r\n\r\nc"[..]),
                 (b"A: b\ntext\n", b"A: b\r\n\r\ntext\r\n"),
             ] {
-                assert_eq!(take(message, 100, step).unwrap().0, kept, "by {step}");
+                assert_eq!(take(message, 100, step).unwrap().0, expected, "by {step}");
             }
         }
     }
 
     #[test]
-    fn the_size_may_be_reached_and_not_passed() {
+    fn size_limit_may_be_reached_but_not_exceeded() {
         assert!(check(b"a: 45", 5, 2).is_ok());
         assert_eq!(check(b"a: 456", 5, 2), Err(Fault::TooLarge));
         for step in 1..9 {
@@ -229,9 +230,15 @@ mod tests {
     #[test]
     fn one_received_field_too_many_is_a_loop() {
         let field = "Received: by a\r\n";
-        let most = field.repeat(RECEIVED_FIELDS_MAX as usize);
-        assert_eq!(check(most.as_bytes(), 1 << 20, 7).unwrap().received_fields, 100);
-        assert_eq!(check((most + field).as_bytes(), 1 << 20, 7), Err(Fault::Loop));
+        let fields_at_limit = field.repeat(RECEIVED_FIELDS_MAX as usize);
+        assert_eq!(
+            check(fields_at_limit.as_bytes(), 1 << 20, 7).unwrap().received_fields,
+            100
+        );
+        assert_eq!(
+            check((fields_at_limit + field).as_bytes(), 1 << 20, 7),
+            Err(Fault::Loop)
+        );
     }
 
     #[test]

@@ -49,7 +49,7 @@ pub const UNKNOWN_COMMANDS_MAX: u32 = 5;
 pub const AUTH_FAILURES_MAX: u32 = 3;
 
 /// Maximum consecutive commands that lead to no message (EHLO, RSET, NOOP, VRFY, HELP), after which the server replies 421.
-pub const FRUITLESS_COMMANDS_MAX: u32 = 1_000;
+pub const JUNK_COMMANDS_MAX: u32 = 1_000;
 
 /// Maximum CRs before an LF that count as one line ending. Each redundant newline conversion adds one.
 pub const LINE_END_CRS_MAX: usize = 8;
@@ -60,7 +60,7 @@ pub const RECEIVED_FIELDS_MAX: u32 = 100;
 /// Longest line in octets that RFC 5322 2.1.1 lets programs write. Longer lines are counted but accepted, because real messages
 /// have them: a whole attachment on one line is not rare. Nothing here or downstream buffers a whole line, so the message size is
 /// the only limit.
-pub const LINE_BYTES_ADVISED: usize = 998;
+pub const RECOMMENDED_LINE_BYTES_MAX: usize = 998;
 
 /// Bytes of rejected messages that one connection may send before it is closed.
 pub const DISCARDED_BYTES_MAX: u64 = 512 << 20;
@@ -84,17 +84,17 @@ pub const MESSAGE_TIMEOUT: Duration = Duration::from_hours(6);
 pub const FINAL_REPLY_TIME_MAX: Duration = Duration::from_secs(30);
 
 /// The SMTP client's timeout for a greeting, or for the replies to its commands (RFC 5321 4.5.3.2).
-pub const REPLY_WITHIN: Duration = Duration::from_mins(5);
+pub const REPLY_TIMEOUT: Duration = Duration::from_mins(5);
 
 /// The SMTP client's timeout for the reply to a whole message. Giving up earlier could deliver the message twice (RFC 5321
 /// 4.5.3.2.6).
-pub const FINAL_REPLY_WITHIN: Duration = Duration::from_mins(10);
+pub const FINAL_REPLY_TIMEOUT: Duration = Duration::from_mins(10);
 
 /// Longest reply that the client reads, in octets, all lines together.
 pub const REPLY_READ_BYTES_MAX: usize = 16 << 10;
 
 /// Octets of a reply that are retained for the queue, the log and DSNs.
-pub const REPLY_KEPT_BYTES_MAX: usize = 512;
+pub const REPLY_STORED_BYTES_MAX: usize = 512;
 
 /// Longest AUTH command that the client sends with an initial response, CR LF included (RFC 4954 4).
 pub const AUTH_SENT_BYTES_MAX: usize = 512;
@@ -103,7 +103,7 @@ pub const AUTH_SENT_BYTES_MAX: usize = 512;
 pub const RECIPIENTS_SENT_MAX: usize = 100;
 
 /// Octets of a message that the client buffers before it writes them or sends them as a chunk.
-pub const SENT_AT_ONCE_BYTES: usize = 64 << 10;
+pub const SEND_BUFFER_BYTES: usize = 64 << 10;
 
 /// Maximum chunks that the client sends without waiting for their replies, if the server supports PIPELINING.
 pub const CHUNKS_UNANSWERED_MAX: usize = 32;
@@ -111,7 +111,7 @@ pub const CHUNKS_UNANSWERED_MAX: usize = 32;
 const _: () = assert!(COMMAND_BYTES_MAX >= 512 + 26 + 500);
 const _: () = assert!(COMMAND_BYTES_MAX < AUTH_LINE_BYTES_MAX);
 const _: () = assert!(AUTH_LINE_BYTES_MAX < INPUT_BYTES_MAX);
-const _: () = assert!(LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX + 3 < LINE_BYTES_ADVISED - 100);
+const _: () = assert!(LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX + 3 < RECOMMENDED_LINE_BYTES_MAX - 100);
 const _: () = assert!(2 * (LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX) < COMMAND_BYTES_MAX);
 const _: () = assert!(RECIPIENTS_MAX >= 100);
 const _: () = assert!(UNKNOWN_COMMANDS_MAX < ERRORS_MAX);
@@ -119,11 +119,12 @@ const _: () = assert!(FINAL_REPLY_TIME_MAX.as_secs() < DATA_TIMEOUT.as_secs());
 const _: () = assert!(DATA_TIMEOUT.as_secs() < MESSAGE_TIMEOUT.as_secs());
 
 mail_model::limits_table!("smtp-wire":
-    LINE_END_CRS_MAX, ENVELOPE_ID_BYTES_MAX, ORIGINAL_RECIPIENT_BYTES_MAX,
-    COMMAND_BYTES_MAX, AUTH_LINE_BYTES_MAX, INPUT_BYTES_MAX, HELLO_BYTES_MAX, REPLY_LINE_BYTES_MAX,
-    REPLY_TEXT_BYTES_MAX, RECIPIENTS_MAX, REFUSED_RECIPIENTS_MAX, TRANSACTIONS_MAX, ERRORS_MAX, UNKNOWN_COMMANDS_MAX,
-    AUTH_FAILURES_MAX, FRUITLESS_COMMANDS_MAX, RECEIVED_FIELDS_MAX, LINE_BYTES_ADVISED, DISCARDED_BYTES_MAX,
-    CHUNK_BYTES_MAX, COMMAND_TIMEOUT, DATA_TIMEOUT, MESSAGE_TIMEOUT, FINAL_REPLY_TIME_MAX,
-    REPLY_WITHIN, FINAL_REPLY_WITHIN, REPLY_READ_BYTES_MAX, REPLY_KEPT_BYTES_MAX, RECIPIENTS_SENT_MAX, SENT_AT_ONCE_BYTES,
-    CHUNKS_UNANSWERED_MAX, AUTH_SENT_BYTES_MAX,
+    LINE_END_CRS_MAX, ENVELOPE_ID_BYTES_MAX, ORIGINAL_RECIPIENT_BYTES_MAX, COMMAND_BYTES_MAX, AUTH_LINE_BYTES_MAX,
+    INPUT_BYTES_MAX, HELLO_BYTES_MAX, REPLY_LINE_BYTES_MAX, REPLY_TEXT_BYTES_MAX, RECIPIENTS_MAX,
+    REFUSED_RECIPIENTS_MAX, TRANSACTIONS_MAX, ERRORS_MAX, UNKNOWN_COMMANDS_MAX, AUTH_FAILURES_MAX,
+    JUNK_COMMANDS_MAX as "FRUITLESS_COMMANDS_MAX", RECEIVED_FIELDS_MAX,
+    RECOMMENDED_LINE_BYTES_MAX as "LINE_BYTES_ADVISED", DISCARDED_BYTES_MAX, CHUNK_BYTES_MAX, COMMAND_TIMEOUT,
+    DATA_TIMEOUT, MESSAGE_TIMEOUT, FINAL_REPLY_TIME_MAX, REPLY_TIMEOUT as "REPLY_WITHIN",
+    FINAL_REPLY_TIMEOUT as "FINAL_REPLY_WITHIN", REPLY_READ_BYTES_MAX, REPLY_STORED_BYTES_MAX as "REPLY_KEPT_BYTES_MAX",
+    RECIPIENTS_SENT_MAX, SEND_BUFFER_BYTES as "SENT_AT_ONCE_BYTES", CHUNKS_UNANSWERED_MAX, AUTH_SENT_BYTES_MAX,
 );

@@ -19,46 +19,46 @@ use crate::limits::LINE_END_CRS_MAX;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct LineEnds {
     /// CRs that are buffered until it is known whether an LF follows.
-    held: usize,
+    buffered_crs: usize,
     line_has_text: bool,
     is_in_body: bool,
 }
 
 impl LineEnds {
     /// Fast path for bytes in which CR and LF occur only as pairs. Returns false if they still need [`Self::repair`].
-    pub(crate) fn pass(&mut self, sound: &[u8]) -> bool {
-        if self.held == 0 {
-            self.look_for_body(sound);
+    pub(crate) fn try_fast_path(&mut self, well_formed: &[u8]) -> bool {
+        if self.buffered_crs == 0 {
+            self.detect_body_start(well_formed);
         }
-        self.held == 0
+        self.buffered_crs == 0
     }
 
     /// Repairs the next bytes and returns the output that is ready.
     pub(crate) fn repair(&mut self, bytes: &[u8]) -> Bytes {
-        let mut out = BytesMut::with_capacity(bytes.len() + self.held);
+        let mut out = BytesMut::with_capacity(bytes.len() + self.buffered_crs);
         let mut rest = bytes;
         while let Some(first) = rest.first() {
-            let text = memchr2(b'\r', b'\n', rest).unwrap_or(rest.len());
+            let text_len = memchr2(b'\r', b'\n', rest).unwrap_or(rest.len());
             match first {
-                b'\r' if self.held < LINE_END_CRS_MAX => self.held += 1,
+                b'\r' if self.buffered_crs < LINE_END_CRS_MAX => self.buffered_crs += 1,
                 b'\r' => self.put_lone_cr(&mut out),
                 b'\n' => {
-                    self.held = 0;
+                    self.buffered_crs = 0;
                     self.put(b"\r\n", &mut out);
                 }
                 _ => {
-                    (0..std::mem::take(&mut self.held)).for_each(|_| self.put_lone_cr(&mut out));
-                    self.put(&rest[..text], &mut out);
+                    (0..std::mem::take(&mut self.buffered_crs)).for_each(|_| self.put_lone_cr(&mut out));
+                    self.put(&rest[..text_len], &mut out);
                 }
             }
-            rest = &rest[text.max(1)..];
+            rest = &rest[text_len.max(1)..];
         }
         out.freeze()
     }
 
     /// Ends the message and returns the output for any buffered CRs.
     pub(crate) fn finish(&self) -> Bytes {
-        Bytes::from_static(if self.held > 0 { b"\r\n" } else { b"" })
+        Bytes::from_static(if self.buffered_crs > 0 { b"\r\n" } else { b"" })
     }
 
     /// Whether the empty line after the header has been emitted.
@@ -70,16 +70,16 @@ impl LineEnds {
         self.put(if self.is_in_body { b"\r\n" } else { b" " }, out);
     }
 
-    fn put(&mut self, sound: &[u8], out: &mut BytesMut) {
-        self.look_for_body(sound);
-        out.put_slice(sound);
+    fn put(&mut self, well_formed: &[u8], out: &mut BytesMut) {
+        self.detect_body_start(well_formed);
+        out.put_slice(well_formed);
     }
 
-    fn look_for_body(&mut self, sound: &[u8]) {
-        if !self.is_in_body && !sound.is_empty() {
-            let begins_empty = !self.line_has_text && sound.starts_with(b"\r");
-            self.is_in_body = begins_empty || memchr::memmem::find(sound, b"\n\r").is_some();
-            self.line_has_text = !sound.ends_with(b"\n");
+    fn detect_body_start(&mut self, well_formed: &[u8]) {
+        if !self.is_in_body && !well_formed.is_empty() {
+            let begins_empty = !self.line_has_text && well_formed.starts_with(b"\r");
+            self.is_in_body = begins_empty || memchr::memmem::find(well_formed, b"\n\r").is_some();
+            self.line_has_text = !well_formed.ends_with(b"\n");
         }
     }
 }

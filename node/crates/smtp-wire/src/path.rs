@@ -133,7 +133,7 @@ fn read_domain(input: &[u8]) -> Result<Domain, BadPath> {
 mod tests {
     use super::*;
 
-    fn shown(text: &str) -> String {
+    fn parse_and_format(text: &str) -> String {
         match read_path(text.as_bytes()) {
             Ok((Path::Null, rest)) => format!("null|{}", String::from_utf8_lossy(rest)),
             Ok((Path::Postmaster, rest)) => format!("postmaster|{}", String::from_utf8_lossy(rest)),
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn paths_are_read_into_what_they_mean() {
+    fn valid_paths_are_parsed() {
         for (text, expected) in [
             ("<>", "null|"),
             ("<> SIZE=1", "null| SIZE=1"),
@@ -163,12 +163,12 @@ mod tests {
             ("<a@[192.0.2.1]>", "a@[192.0.2.1]|"),
             ("<a@[IPv6:2001:DB8::1]>", "a@[IPv6:2001:db8::1]|"),
         ] {
-            assert_eq!(shown(text), expected, "{text}");
+            assert_eq!(parse_and_format(text), expected, "{text}");
         }
     }
 
     #[test]
-    fn what_is_no_path_is_refused() {
+    fn invalid_paths_are_refused() {
         for text in [
             "",
             "a",
@@ -191,10 +191,10 @@ mod tests {
             "<a@b..c>",
             "<a\u{9b}@b>",
         ] {
-            assert_eq!(shown(text), "BadPath", "{text}");
+            assert_eq!(parse_and_format(text), "BadPath", "{text}");
         }
         assert_eq!(read_path(b"<\xe4@b>"), Err(BadPath));
         let long = format!("<{}@b>", "x".repeat(LOCAL_BYTES_MAX + 1));
-        assert_eq!(shown(&long), "BadPath");
+        assert_eq!(parse_and_format(&long), "BadPath");
     }
 }

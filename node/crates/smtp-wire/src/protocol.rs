@@ -38,7 +38,7 @@ mod tests {
 
     #[test]
     fn protocols_have_their_registered_names() {
-        let named = |is_lmtp, is_extended, is_encrypted, is_authenticated| {
+        let protocol_name = |is_lmtp, is_extended, is_encrypted, is_authenticated| {
             Protocol {
                 is_lmtp,
                 is_extended,
@@ -48,11 +48,11 @@ mod tests {
             }
             .to_string()
         };
-        assert_eq!(named(false, false, false, false), "SMTP");
-        assert_eq!(named(false, true, false, false), "ESMTP");
-        assert_eq!(named(false, true, false, true), "ESMTPA");
-        assert_eq!(named(false, true, true, true), "ESMTPSA");
-        assert_eq!(named(true, true, false, false), "LMTP");
-        assert_eq!(named(true, true, true, false), "LMTPS");
+        assert_eq!(protocol_name(false, false, false, false), "SMTP");
+        assert_eq!(protocol_name(false, true, false, false), "ESMTP");
+        assert_eq!(protocol_name(false, true, false, true), "ESMTPA");
+        assert_eq!(protocol_name(false, true, true, true), "ESMTPSA");
+        assert_eq!(protocol_name(true, true, false, false), "LMTP");
+        assert_eq!(protocol_name(true, true, true, false), "LMTPS");
     }
 }

@@ -134,7 +134,7 @@ pub(crate) fn no_binarymime() -> Reply {
     Reply::new(555, Detail(6, 1), "BODY=BINARYMIME is not supported")
 }
 
-pub(crate) fn hello_first() -> Reply {
+pub(crate) fn hello_required() -> Reply {
     Reply::new(503, Detail(5, 1), "say who you are first")
 }
 
@@ -142,15 +142,15 @@ pub(crate) fn nested_mail() -> Reply {
     Reply::new(503, Detail(5, 1), "a transaction is open, send RSET to give it up")
 }
 
-pub(crate) fn mail_first() -> Reply {
+pub(crate) fn mail_required() -> Reply {
     Reply::new(503, Detail(5, 1), "MAIL comes first")
 }
 
-pub(crate) fn recipient_first() -> Reply {
+pub(crate) fn recipient_required() -> Reply {
     Reply::new(503, Detail(5, 1), "no valid recipients")
 }
 
-pub(crate) fn chunks_begun() -> Reply {
+pub(crate) fn bdat_in_progress() -> Reply {
     Reply::new(503, Detail(5, 1), "the message has begun with BDAT")
 }
 
@@ -166,7 +166,7 @@ pub(crate) fn auth_absent() -> Reply {
     Reply::new(502, Detail(5, 1), "authentication is not offered")
 }
 
-pub(crate) fn auth_after_tls() -> Reply {
+pub(crate) fn auth_requires_tls() -> Reply {
     Reply::new(
         538,
         Detail(7, 11),
@@ -178,7 +178,7 @@ pub(crate) fn auth_misplaced() -> Reply {
     Reply::new(503, Detail(5, 1), "not within a transaction, and only once")
 }
 
-pub(crate) fn auth_first() -> Reply {
+pub(crate) fn auth_required() -> Reply {
     Reply::new(530, Detail(7, 0), "authentication is required")
 }
 
@@ -198,7 +198,7 @@ pub(crate) fn too_large() -> Reply {
     Reply::new(552, Detail(3, 4), "the message is larger than this server takes")
 }
 
-pub(crate) fn looping() -> Reply {
+pub(crate) fn mail_loop() -> Reply {
     Reply::new(
         554,
         Detail(4, 6),
@@ -312,7 +312,7 @@ pub fn relay_refused() -> Reply {
 
 /// The client has logged in, but this cluster has no outbound delivery.
 #[must_use]
-pub fn no_way_out() -> Reply {
+pub fn outbound_not_configured() -> Reply {
     Reply::new(
         550,
         Detail(7, 1),
@@ -378,7 +378,7 @@ pub fn client_listed() -> Reply {
 
 /// A rule of the site or of the recipient denies the message.
 #[must_use]
-pub fn not_wanted() -> Reply {
+pub fn denied_by_rule() -> Reply {
     Reply::new(550, Detail(7, 1), "the recipient does not take this message")
 }
 
@@ -414,7 +414,7 @@ pub fn no_space() -> Reply {
 
 /// Incomplete messages have used up their memory or disk limit.
 #[must_use]
-pub fn too_many_messages_at_once() -> Reply {
+pub fn too_many_concurrent_messages() -> Reply {
     Reply::new(452, Detail(3, 1), "too many messages are arriving at once, try later")
 }
 

@@ -28,13 +28,13 @@ impl Reply {
     /// start a new line of the same reply. Only the catalogue (`replies.rs`) calls this, with the codes of RFC 5321 4.2.2.
     pub(crate) fn new(code: u16, detail: Detail, text: &str) -> Self {
         let detail = Some(detail);
-        let lines = lines_of(text);
+        let lines = split_into_lines(text);
         Self { code, detail, lines }
     }
 
     /// A reply without an enhanced code: the greeting, the replies to HELO, EHLO and LHLO, and 3xx replies (RFC 2034 4).
     pub(crate) fn plain(code: u16, text: &str) -> Self {
-        let lines = lines_of(text);
+        let lines = split_into_lines(text);
         Self {
             code,
             detail: None,
@@ -76,8 +76,8 @@ impl Reply {
     /// Appends the wire form, including the final CR LF.
     pub fn write_to(&self, output: &mut BytesMut) {
         let enhanced = self.enhanced();
-        for (at, line) in self.lines.iter().enumerate() {
-            let is_last = at + 1 == self.lines.len();
+        for (index, line) in self.lines.iter().enumerate() {
+            let is_last = index + 1 == self.lines.len();
             output.put_slice(self.code.to_string().as_bytes());
             output.put_u8(if is_last { b' ' } else { b'-' });
             if let Some(enhanced) = &enhanced {
@@ -90,16 +90,16 @@ impl Reply {
     }
 }
 
-fn lines_of(text: &str) -> Vec<String> {
+fn split_into_lines(text: &str) -> Vec<String> {
     let mut lines = Vec::new();
-    let mut room = REPLY_TEXT_BYTES_MAX;
+    let mut bytes_left = REPLY_TEXT_BYTES_MAX;
     for line in text.split('\n') {
         let clean: String = line
             .chars()
             .map(|c| if matches!(c, ' '..='~') { c } else { '?' })
-            .take(room)
+            .take(bytes_left)
             .collect();
-        room -= clean.len();
+        bytes_left -= clean.len();
         wrap(&clean, &mut lines);
     }
     lines
@@ -108,12 +108,12 @@ fn lines_of(text: &str) -> Vec<String> {
 /// Appends `line`, which is ASCII, to `lines`, and wraps it at spaces if it is too long.
 fn wrap(mut line: &str, lines: &mut Vec<String>) {
     while line.len() > TEXT_BYTES_MAX {
-        let at = line[..TEXT_BYTES_MAX]
+        let break_offset = line[..TEXT_BYTES_MAX]
             .rfind(' ')
-            .filter(|at| *at > 0)
+            .filter(|break_offset| *break_offset > 0)
             .unwrap_or(TEXT_BYTES_MAX);
-        lines.push(line[..at].to_owned());
-        line = line[at..].trim_start_matches(' ');
+        lines.push(line[..break_offset].to_owned());
+        line = line[break_offset..].trim_start_matches(' ');
     }
     lines.push(line.to_owned());
 }
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn an_overlong_text_is_continued_and_an_endless_one_cut() {
+    fn long_text_is_wrapped_and_truncated_at_the_limit() {
         let text = "word ".repeat(2_000);
         let sent = wire(&Reply::new(451, Detail(999, 999), &text));
         assert!(sent.len() < REPLY_TEXT_BYTES_MAX + 20 * LINE_OVERHEAD_BYTES);

@@ -20,7 +20,7 @@ use crate::event::{CloseReason, Event};
 use crate::intake::MessageValidator;
 use crate::limits::{
     AUTH_FAILURES_MAX, AUTH_LINE_BYTES_MAX, COMMAND_BYTES_MAX, COMMAND_TIMEOUT, DATA_TIMEOUT, ERRORS_MAX,
-    FRUITLESS_COMMANDS_MAX, INPUT_BYTES_MAX, MESSAGE_TIMEOUT, REFUSED_RECIPIENTS_MAX, UNKNOWN_COMMANDS_MAX,
+    INPUT_BYTES_MAX, JUNK_COMMANDS_MAX, MESSAGE_TIMEOUT, REFUSED_RECIPIENTS_MAX, UNKNOWN_COMMANDS_MAX,
 };
 use crate::protocol::Protocol;
 use crate::replies;
@@ -51,7 +51,7 @@ pub struct Server {
     /// Whether the last MAIL had the SMTPUTF8 parameter.
     is_utf8: bool,
     transaction: Option<Transaction>,
-    tally: SessionCounters,
+    counters: SessionCounters,
     is_final_reply_unseen: bool,
 }
 
@@ -66,7 +66,7 @@ enum Body {
 #[derive(Debug)]
 struct Chunk {
     bytes: u64,
-    left: u64,
+    bytes_left: u64,
     is_last: bool,
     /// If set, the chunk belongs to no message that can be stored. It is discarded, and this reply is sent.
     refusal: Option<Reply>,
@@ -91,7 +91,7 @@ struct Transaction {
     /// The number of accepted recipients.
     recipients: usize,
     /// The message validator. Set once message data may begin.
-    intake: Option<MessageValidator>,
+    validator: Option<MessageValidator>,
     /// Why the message has failed. Kept until the transaction ends, for BDAT chunks that are in flight (RFC 3030 2).
     failure: Option<Reply>,
 }
@@ -101,33 +101,33 @@ struct Transaction {
 struct SessionCounters {
     refused_recipients: u32,
     transactions: u32,
-    fruitless_commands: u32,
+    junk_commands: u32,
     discarded_bytes: u64,
 }
 
 impl Machine for Server {
     type Event = Event;
 
-    fn room(&self) -> usize {
-        self.lines.room()
+    fn input_capacity(&self) -> usize {
+        self.lines.input_capacity()
     }
 
     fn receive(&mut self, bytes: &[u8], now: Instant) -> usize {
-        let taken = self.lines.receive(bytes, now);
-        if taken > 0 && self.lines.output.is_empty() {
+        let consumed = self.lines.receive(bytes, now);
+        if consumed > 0 && self.lines.output.is_empty() {
             self.is_final_reply_unseen = false;
         }
-        taken
+        consumed
     }
 
     fn next_event(&mut self) -> Option<Event> {
         while self.lines.events.is_empty() {
             match self.lines.read()? {
-                Read::Command(line) => self.take_command(&line),
+                Read::Command(line) => self.handle_command(&line),
                 Read::Response(response) => self
                     .lines
                     .ask(Question::Auth, Event::Auth(SaslStep::Response(response))),
-                Read::Fault(fault) => self.fail(&replies::bad_line(fault)),
+                Read::Fault(fault) => self.reply_with_error(&replies::bad_line(fault)),
                 Read::Skipped(bytes) => self.discard(bytes),
                 Read::Body => {
                     if !self.step_body() {
@@ -164,7 +164,7 @@ impl Machine for Server {
 
     fn reject_response(&mut self) -> Result<(), WrongAnswer> {
         self.take_auth_question()?;
-        self.fail(&replies::bad_response());
+        self.reply_with_error(&replies::bad_response());
         Ok(())
     }
 
@@ -205,11 +205,11 @@ impl Server {
             offers_dsn: false,
             is_utf8: false,
             transaction: None,
-            tally: SessionCounters::default(),
+            counters: SessionCounters::default(),
             is_final_reply_unseen: false,
             config,
         };
-        server.say(&replies::greeting(&server.config.host, service));
+        server.write_reply(&replies::greeting(&server.config.host, service));
         server
     }
 
@@ -255,7 +255,7 @@ impl Server {
             Some(Question::StartChunk(chunk)) => self.refuse_chunks(chunk, reply),
             Some(Question::Auth) => self.refuse_login(&reply),
             Some(Question::Rcpt) if reply.is_permanent() => self.refuse_recipient(&reply),
-            _ => self.say(&reply),
+            _ => self.write_reply(&reply),
         }
         Ok(())
     }
@@ -266,19 +266,19 @@ impl Server {
     /// # Errors
     /// Fails if that question is not pending.
     pub fn conclude(&mut self, reply: &Reply) -> Result<usize, WrongAnswer> {
-        let Some(Question::Final(due)) = &mut self.lines.question else {
+        let Some(Question::Final(remaining_replies)) = &mut self.lines.question else {
             return Err(WrongAnswer);
         };
-        *due -= 1;
-        let due = *due;
-        self.say(reply);
-        if due == 0 {
+        *remaining_replies -= 1;
+        let remaining_replies = *remaining_replies;
+        self.write_reply(reply);
+        if remaining_replies == 0 {
             self.lines.question = None;
             self.transaction = None;
-            self.tally.fruitless_commands = 0;
+            self.counters.junk_commands = 0;
             self.is_final_reply_unseen = true;
         }
-        Ok(due)
+        Ok(remaining_replies)
     }
 
     /// Whether the client has sent nothing since the last end-of-data reply was sent. If the connection ends in this state, the
@@ -306,28 +306,28 @@ impl Server {
         }
     }
 
-    fn say(&mut self, reply: &Reply) {
+    fn write_reply(&mut self, reply: &Reply) {
         reply.write_to(&mut self.lines.output);
     }
 
     /// Answers a command that the client should not have sent.
-    fn fail(&mut self, reply: &Reply) {
-        self.say(reply);
+    fn reply_with_error(&mut self, reply: &Reply) {
+        self.write_reply(reply);
         self.lines.count_error();
     }
 
     /// Counts a command that leads to no message.
-    fn count_fruitless(&mut self) {
-        self.tally.fruitless_commands += 1;
-        if self.tally.fruitless_commands > FRUITLESS_COMMANDS_MAX {
+    fn count_junk_command(&mut self) {
+        self.counters.junk_commands += 1;
+        if self.counters.junk_commands > JUNK_COMMANDS_MAX {
             self.close(&replies::too_many_commands(), CloseReason::TooManyCommands);
         }
     }
 
     fn refuse_recipient(&mut self, reply: &Reply) {
-        self.say(reply);
-        self.tally.refused_recipients += 1;
-        if self.tally.refused_recipients > REFUSED_RECIPIENTS_MAX {
+        self.write_reply(reply);
+        self.counters.refused_recipients += 1;
+        if self.counters.refused_recipients > REFUSED_RECIPIENTS_MAX {
             self.close(&replies::too_many_errors(), CloseReason::TooManyRefusedRecipients);
         }
     }
@@ -345,7 +345,7 @@ impl Server {
 
     fn close(&mut self, reply: &Reply, reason: CloseReason) {
         if !self.lines.is_closed() {
-            self.say(reply);
+            self.write_reply(reply);
             self.lines.close(Event::Closed(reason));
         }
     }

@@ -44,7 +44,7 @@ struct Evaluation<'a, D> {
 
 impl<D: Dns> Evaluation<'_, D> {
     async fn check_host(&mut self, domain: &str) -> Evaluated<Option<Decision>, D> {
-        let Some(text) = self.record_of(domain).await? else {
+        let Some(text) = self.fetch_record(domain).await? else {
             return Ok(None);
         };
         let record = Record::parse(&text).map_err(|term| Invalid::Syntax {
@@ -57,7 +57,7 @@ impl<D: Dns> Evaluation<'_, D> {
             }
         }
         Ok(Some(match &record.redirect {
-            Some(target) => self.follow(target, domain).await?,
+            Some(target) => self.evaluate_target(target, domain).await?,
             None => self.decision(Qualifier::Neutral, None),
         }))
     }
@@ -71,7 +71,7 @@ impl<D: Dns> Evaluation<'_, D> {
     }
 
     /// Fetches the SPF record of `domain` (sections 4.3 to 4.5).
-    async fn record_of(&self, domain: &str) -> Evaluated<Option<String>, D> {
+    async fn fetch_record(&self, domain: &str) -> Evaluated<Option<String>, D> {
         if !is_valid_name(domain) || !domain.contains('.') {
             return Ok(None);
         }
@@ -85,13 +85,13 @@ impl<D: Dns> Evaluation<'_, D> {
     }
 
     /// Evaluates the record that `include` or `redirect` names.
-    fn follow<'a>(
+    fn evaluate_target<'a>(
         &'a mut self,
         target: &'a MacroString<'a>,
         domain: &'a str,
     ) -> Pin<Box<dyn Future<Output = Evaluated<Decision, D>> + Send + 'a>> {
         Box::pin(async move {
-            let target = self.target(Some(target), domain).await?;
+            let target = self.resolve_target(Some(target), domain).await?;
             let decision = self.check_host(&target).await?;
             Ok(decision.ok_or(Invalid::MissingRecord(target))?)
         })
@@ -102,22 +102,22 @@ impl<D: Dns> Evaluation<'_, D> {
         match mechanism {
             Mechanism::All => Ok(true),
             Mechanism::Network(address, prefixes) => Ok(prefixes.matches(*address, client)),
-            Mechanism::Include(target) => Ok(self.follow(target, domain).await?.qualifier == Qualifier::Pass),
+            Mechanism::Include(target) => Ok(self.evaluate_target(target, domain).await?.qualifier == Qualifier::Pass),
             Mechanism::A(target, prefixes) => {
-                let target = self.target(target.as_ref(), domain).await?;
+                let target = self.resolve_target(target.as_ref(), domain).await?;
                 let addresses = self.addresses(target, client.is_ipv6()).await?;
                 Ok(addresses.into_iter().any(|address| prefixes.matches(address, client)))
             }
             Mechanism::Exists(target) => {
-                let target = self.target(Some(target), domain).await?;
+                let target = self.resolve_target(Some(target), domain).await?;
                 Ok(!self.addresses(target, false).await?.is_empty())
             }
             Mechanism::Mx(target, prefixes) => {
-                let target = self.target(target.as_ref(), domain).await?;
+                let target = self.resolve_target(target.as_ref(), domain).await?;
                 self.matches_mx(target, *prefixes).await
             }
             Mechanism::Ptr(target) => {
-                let target = self.target(target.as_ref(), domain).await?;
+                let target = self.resolve_target(target.as_ref(), domain).await?;
                 // A DNS failure is not an error here (section 5.5).
                 let Ok(mut names) = self.dns.ptr_names(client).await else {
                     return Ok(false);
@@ -184,7 +184,7 @@ impl<D: Dns> Evaluation<'_, D> {
     }
 
     /// Counts a term that needs a DNS lookup, and returns the name to look up.
-    async fn target(&mut self, target: Option<&MacroString<'_>>, domain: &str) -> Result<String, Invalid> {
+    async fn resolve_target(&mut self, target: Option<&MacroString<'_>>, domain: &str) -> Result<String, Invalid> {
         let uses = |variable| target.is_some_and(|target| target.uses(variable));
         let needs_ptr = uses(Variable::ValidatedName);
         self.depends_on_local_part |= uses(Variable::LocalPart) || uses(Variable::Sender);
@@ -222,6 +222,6 @@ fn is_valid_name(name: &str) -> bool {
 }
 
 fn is_within(name: &str, domain: &str) -> bool {
-    let front = name.strip_suffix(domain);
-    front.is_some_and(|front| front.is_empty() || front.ends_with('.'))
+    let prefix = name.strip_suffix(domain);
+    prefix.is_some_and(|prefix| prefix.is_empty() || prefix.ends_with('.'))
 }

@@ -9,4 +9,6 @@ pub const SPF_HOSTS_MAX: usize = 10;
 /// Largest SPF record in bytes. Its macros can expand to several hundred times that size.
 pub const SPF_RECORD_BYTES_MAX: usize = 8 << 10;
 
-mail_model::limits_table!("spf": SPF_TERMS_MAX, SPF_VOID_TERMS_MAX, SPF_HOSTS_MAX, SPF_RECORD_BYTES_MAX);
+mail_model::limits_table!("spf":
+    SPF_TERMS_MAX, SPF_VOID_TERMS_MAX, SPF_HOSTS_MAX, SPF_RECORD_BYTES_MAX,
+);

@@ -88,7 +88,7 @@ impl<'t> MacroString<'t> {
     }
 
     pub(crate) fn uses(&self, variable: Variable) -> bool {
-        let uses_variable = |piece: &Piece<'_>| matches!(piece, Piece::Macro(it) if it.variable == variable);
+        let uses_variable = |piece: &Piece<'_>| matches!(piece, Piece::Macro(item) if item.variable == variable);
         self.0.iter().any(uses_variable)
     }
 
@@ -99,7 +99,7 @@ impl<'t> MacroString<'t> {
             match piece {
                 Piece::Literal(literal) => text.push_str(literal),
                 Piece::Escape(meaning) => text.push_str(meaning),
-                Piece::Macro(it) => text.push_str(&it.expand(values)),
+                Piece::Macro(item) => text.push_str(&item.expand(values)),
             }
         }
         let mut name = text.strip_suffix('.').unwrap_or(&text);

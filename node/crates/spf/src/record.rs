@@ -74,7 +74,7 @@ impl<'t> Record<'t> {
                 record.directives.push(directive(term).ok_or(term)?);
                 continue;
             };
-            let known = match name.to_ascii_lowercase().as_str() {
+            let modifier_slot = match name.to_ascii_lowercase().as_str() {
                 "redirect" => &mut record.redirect,
                 "exp" => &mut explanation,
                 _ => {
@@ -83,7 +83,7 @@ impl<'t> Record<'t> {
                 }
             };
             // `redirect` and `exp` may each appear only once (section 6).
-            if known.replace(MacroString::domain(value).ok_or(term)?).is_some() {
+            if modifier_slot.replace(MacroString::domain(value).ok_or(term)?).is_some() {
                 return Err(term);
             }
         }
@@ -145,11 +145,11 @@ fn domain_and_prefixes(text: &str) -> Option<(Option<MacroString<'_>>, Prefixes)
 }
 
 /// Strips a trailing `separator` and prefix length, if present. The name itself may contain slashes. The default is `bits_max`.
-fn split_prefix<'t>(text: &'t str, mark: &str, bits_max: u32) -> Option<(&'t str, u32)> {
+fn split_prefix<'t>(text: &'t str, separator: &str, bits_max: u32) -> Option<(&'t str, u32)> {
     let is_number = |digits: &str| !digits.is_empty() && digits.bytes().all(|digit| digit.is_ascii_digit());
-    let Some((front, digits)) = text.rsplit_once(mark).filter(|(_, digits)| is_number(digits)) else {
+    let Some((head, digits)) = text.rsplit_once(separator).filter(|(_, digits)| is_number(digits)) else {
         return Some((text, bits_max));
     };
     let bits = digits.parse().ok().filter(|bits| *bits <= bits_max)?;
-    (digits == "0" || !digits.starts_with('0')).then_some((front, bits))
+    (digits == "0" || !digits.starts_with('0')).then_some((head, bits))
 }

@@ -8,6 +8,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use cluster_config::admin::group_list;
 use cluster_config::limits::UNDELETE_DAYS_DEFAULT;
 use cluster_directory::{Directory, Policy, Read, Subject, Unavailable};
@@ -15,17 +16,17 @@ use inspect::amounts::bytes;
 use mail_model::GroupId;
 use mailstore::Mailstore;
 use mailstore::command::{PurgeDeleted, PurgeOutcome};
-use mailstore::limits::SWEEP_EVERY;
+use mailstore::limits::SWEEP_INTERVAL;
 use membership::context::NodeContext;
-use membership::limits::SPACE_EVERY;
+use membership::limits::SPACE_CHECK_INTERVAL;
 use metrics::counter;
 use node_base::clock::now_ms;
 use node_base::events::EventKind;
-use node_base::limits::DROPPED_TOLD_EVERY;
+use node_base::limits::DROP_REPORT_INTERVAL;
 use node_base::worker::Worker;
 use tokio::time::{Instant, sleep};
 
-use crate::limits::{DROPPED_BYTES_MAX, DROPPED_EVERY, DROPPED_PERMILLE, UNDELETE_POLICY_EVERY};
+use crate::limits::{SPACE_PURGE_BYTES_MAX, SPACE_PURGE_INTERVAL, SPACE_PURGE_PERMILLE, UNDELETE_POLICY_POLL_INTERVAL};
 
 /// The values of the label `reason` of `holdfast_deleted_dropped_total`.
 pub const DROP_REASONS: [&str; 2] = [REASON_AGE, REASON_SPACE];
@@ -47,6 +48,7 @@ pub struct DeletedMailWorker {
     pub local: Arc<NodeContext>,
 }
 
+#[async_trait]
 impl Worker for DeletedMailWorker {
     const NAME: &'static str = "deleted-mail";
 
@@ -62,33 +64,36 @@ impl DeletedMailWorker {
             if let Ok(policy) = self.directory.policy(Read::Local).await {
                 self.store.set_retain_deleted(undelete_days(&policy) > 0);
             }
-            sleep(UNDELETE_POLICY_EVERY).await;
+            sleep(UNDELETE_POLICY_POLL_INTERVAL).await;
         }
     }
 
     async fn expire_by_age(&self) {
         loop {
-            sleep(SWEEP_EVERY).await;
-            if let Err(error) = drop_expired(&self.store, &self.directory, now_ms()).await {
+            sleep(SWEEP_INTERVAL).await;
+            if let Err(error) = purge_expired(&self.store, &self.directory, now_ms()).await {
                 tracing::debug!(%error, "failed to check for expired deleted mail, will retry");
             }
         }
     }
 
     async fn free_space(&self) {
-        let (mut unreported, mut reported_at) = (UnreportedDrops::default(), None::<Instant>);
+        let (mut unreported, mut reported_at) = (UnreportedPurges::default(), None::<Instant>);
         loop {
-            let filling = self.local.replicator.led_groups_low_on_space();
-            let mut pause = SPACE_EVERY;
-            if !filling.is_empty() {
+            let low_space_groups = self.local.replicator.led_groups_low_on_space();
+            let mut pause = SPACE_CHECK_INTERVAL;
+            if !low_space_groups.is_empty() {
                 let shelves = self.local.shelf_rows();
                 let shelves = shelves.iter().filter_map(|shelf| shelf.total_bytes);
                 let portion = bytes_per_round(shelves, self.local.replica_rows().len());
-                if unreported.drop_to_free_space(&self.store, &filling, portion).await {
-                    pause = DROPPED_EVERY;
+                if unreported
+                    .purge_to_free_space(&self.store, &low_space_groups, portion)
+                    .await
+                {
+                    pause = SPACE_PURGE_INTERVAL;
                 }
             }
-            if !unreported.groups.is_empty() && reported_at.is_none_or(|at| at.elapsed() >= DROPPED_TOLD_EVERY) {
+            if !unreported.groups.is_empty() && reported_at.is_none_or(|at| at.elapsed() >= DROP_REPORT_INTERVAL) {
                 let text = std::mem::take(&mut unreported).to_text();
                 let subject = Subject::Node(self.local.id);
                 self.local.journal.record(EventKind::DeletedDropped, subject, text);
@@ -101,61 +106,61 @@ impl DeletedMailWorker {
 
 /// Purges deleted mail that is older than the policy allows. The local clock only avoids needless proposals: groups decide by the
 /// timestamps in their logs.
-async fn drop_expired(store: &Mailstore, directory: &Directory, now_ms: u64) -> Result<(), Unavailable> {
-    let kept_ms = |policy: Policy| u64::from(undelete_days(&policy)) * 86_400_000;
-    let due_by_ms = now_ms.saturating_sub(kept_ms(directory.policy(Read::Local).await?));
+async fn purge_expired(store: &Mailstore, directory: &Directory, now_ms: u64) -> Result<(), Unavailable> {
+    let retention_ms_of = |policy: Policy| u64::from(undelete_days(&policy)) * 86_400_000;
+    let cutoff_ms = now_ms.saturating_sub(retention_ms_of(directory.policy(Read::Local).await?));
     for group in store.led_groups() {
-        if matches!(store.oldest_deleted_ms(group).await, Ok(Some(oldest_ms)) if oldest_ms <= due_by_ms) {
-            let goal = PurgeDeleted {
-                retention_ms: kept_ms(directory.policy(Read::Fresh).await?),
+        if matches!(store.oldest_deleted_ms(group).await, Ok(Some(oldest_ms)) if oldest_ms <= cutoff_ms) {
+            let command = PurgeDeleted {
+                retention_ms: retention_ms_of(directory.policy(Read::Fresh).await?),
                 target_bytes: None,
             };
-            drop_deleted(store, group, goal, REASON_AGE).await;
+            purge_deleted(store, group, command, REASON_AGE).await;
         }
     }
     Ok(())
 }
 
-async fn drop_deleted(store: &Mailstore, group: GroupId, goal: PurgeDeleted, reason: &'static str) -> PurgeOutcome {
-    let (dropped, outcome) = store.purge_deleted(group, goal).await;
+async fn purge_deleted(store: &Mailstore, group: GroupId, command: PurgeDeleted, reason: &'static str) -> PurgeOutcome {
+    let (purged, outcome) = store.purge_deleted(group, command).await;
     if let Err(error) = outcome {
         tracing::debug!(%group, %error, reason, "failed to purge deleted mail, will retry");
     }
-    counter!("holdfast_deleted_dropped_total", "reason" => reason).increment(dropped.messages);
-    dropped
+    counter!("holdfast_deleted_dropped_total", "reason" => reason).increment(purged.messages);
+    purged
 }
 
 /// The bytes that one group frees in a round. A node knows only the sizes of its own shelves, and assumes that they are typical.
 fn bytes_per_round(shelves_bytes: impl Iterator<Item = u64>, replicas: usize) -> u64 {
-    let of_shelves = shelves_bytes.map(|bytes| (bytes / 1_000 * DROPPED_PERMILLE).min(DROPPED_BYTES_MAX));
-    (of_shelves.sum::<u64>() / replicas.max(1) as u64).max(1)
+    let per_shelf_bytes = shelves_bytes.map(|bytes| (bytes / 1_000 * SPACE_PURGE_PERMILLE).min(SPACE_PURGE_BYTES_MAX));
+    (per_shelf_bytes.sum::<u64>() / replicas.max(1) as u64).max(1)
 }
 
 /// Totals of the mail purged to free space since the last event.
 #[derive(Default)]
-struct UnreportedDrops {
+struct UnreportedPurges {
     groups: BTreeSet<u32>,
     messages: u64,
     freed_bytes: u64,
 }
 
-impl UnreportedDrops {
+impl UnreportedPurges {
     /// Purges one portion in each of the groups. Returns whether any group had something to purge.
-    async fn drop_to_free_space(&mut self, store: &Mailstore, groups: &[GroupId], portion_bytes: u64) -> bool {
-        let before = self.messages;
+    async fn purge_to_free_space(&mut self, store: &Mailstore, groups: &[GroupId], portion_bytes: u64) -> bool {
+        let messages_before = self.messages;
         for &group in groups {
             if matches!(store.oldest_deleted_ms(group).await, Ok(Some(_))) {
-                let goal = PurgeDeleted {
+                let command = PurgeDeleted {
                     retention_ms: 0,
                     target_bytes: Some(portion_bytes),
                 };
-                let dropped = drop_deleted(store, group, goal, REASON_SPACE).await;
-                self.groups.extend((dropped.messages > 0).then_some(group.0));
-                self.messages += dropped.messages;
-                self.freed_bytes += dropped.freed_bytes;
+                let purged = purge_deleted(store, group, command, REASON_SPACE).await;
+                self.groups.extend((purged.messages > 0).then_some(group.0));
+                self.messages += purged.messages;
+                self.freed_bytes += purged.freed_bytes;
             }
         }
-        self.messages > before
+        self.messages > messages_before
     }
 
     fn to_text(&self) -> String {
@@ -202,47 +207,51 @@ mod tests {
     #[tokio::test]
     async fn shorter_retention_applies_but_wrong_clock_or_stale_policy_drops_no_more() {
         let (cluster, ann) = with_five_days().await;
-        let mut names = DirectoryReplica::with_domain("a.org");
-        names.memory.level = Level::MAX_SUPPORTED;
-        let client = names.into_group();
+        let mut directory_replica = DirectoryReplica::with_domain("a.org");
+        directory_replica.memory.level = Level::MAX_SUPPORTED;
+        let client = directory_replica.into_group();
         let directory = Directory::new(client.clone());
         let set = async |days| {
             let changes = vec![PolicyChange::UndeleteDays(days)];
             directory.change(SetPolicy { changes }).await.unwrap();
         };
-        let kept_after_a_turn = async || {
-            drop_expired(cluster.mailstore(), &directory, u64::MAX).await.unwrap();
+        let retained_after_round = async || {
+            purge_expired(cluster.mailstore(), &directory, u64::MAX).await.unwrap();
             retained_mail(&ann).await
         };
-        assert_eq!(kept_after_a_turn().await, "12345");
+        assert_eq!(retained_after_round().await, "12345");
         set(3).await;
-        assert_eq!(kept_after_a_turn().await, "45");
+        assert_eq!(retained_after_round().await, "45");
         set(0).await;
         client.inner().freeze_local_replica(GroupId::SYSTEM);
         set(2).await;
-        assert_eq!(kept_after_a_turn().await, "5");
+        assert_eq!(retained_after_round().await, "5");
         set(0).await;
-        assert_eq!(kept_after_a_turn().await, "");
+        assert_eq!(retained_after_round().await, "");
         assert_eq!(cluster.live_blobs(ONE), 0);
     }
 
     #[tokio::test]
     async fn low_space_round_drops_one_portion_of_the_oldest_mail_and_reports_it() {
         let (cluster, ann) = with_five_days().await;
-        let mut untold = UnreportedDrops::default();
-        assert!(untold.drop_to_free_space(cluster.mailstore(), &[ONE], 1_500).await);
+        let mut unreported = UnreportedPurges::default();
+        assert!(unreported.purge_to_free_space(cluster.mailstore(), &[ONE], 1_500).await);
         assert_eq!(retained_mail(&ann).await, "345");
-        assert!(untold.to_text().ends_with("(messages: 2, freed: 1.9 KiB) in group 1"));
-        assert!(untold.drop_to_free_space(cluster.mailstore(), &[ONE], 9_000).await);
+        assert!(
+            unreported
+                .to_text()
+                .ends_with("(messages: 2, freed: 1.9 KiB) in group 1")
+        );
+        assert!(unreported.purge_to_free_space(cluster.mailstore(), &[ONE], 9_000).await);
         let entries = cluster.groups.total().proposals;
-        assert!(!untold.drop_to_free_space(cluster.mailstore(), &[ONE], 9_000).await);
+        assert!(!unreported.purge_to_free_space(cluster.mailstore(), &[ONE], 9_000).await);
         assert_eq!(cluster.groups.total().proposals, entries, "nothing is left to drop");
     }
 
     #[test]
     fn all_groups_together_free_a_small_share_of_a_shelf() {
         assert_eq!(bytes_per_round([1_000_000_000; 2].into_iter(), 10), 1_000_000);
-        assert_eq!(bytes_per_round([4 << 40].into_iter(), 16), DROPPED_BYTES_MAX / 16);
+        assert_eq!(bytes_per_round([4 << 40].into_iter(), 16), SPACE_PURGE_BYTES_MAX / 16);
         assert_eq!(bytes_per_round(std::iter::empty(), 0), 1);
     }
 }

@@ -9,9 +9,10 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use async_trait::async_trait;
 use cluster_directory::{BeginErasure, ChangeError, Directory, EndErasure, Read, RemovedSummary, Unavailable};
 use mail_model::GroupId;
-use mailstore::limits::{SWEEP_EVERY, SWEEPS_PER_TURN};
+use mailstore::limits::{SWEEP_INTERVAL, SWEEPS_PER_YIELD};
 use mailstore::{Mailstore, StoreError};
 use node_base::clock::now_ms;
 use node_base::worker::Worker;
@@ -34,12 +35,13 @@ pub struct Eraser {
     retention_ms: u64,
 }
 
+#[async_trait]
 impl Worker for Eraser {
     const NAME: &'static str = "eraser";
 
     /// Runs forever. Cancel safe: every step may be repeated.
     async fn work(&self) {
-        let mut ticker = tokio::time::interval(SWEEP_EVERY);
+        let mut ticker = tokio::time::interval(SWEEP_INTERVAL);
         ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             ticker.tick().await;
@@ -53,41 +55,41 @@ impl Worker for Eraser {
 impl Eraser {
     /// Works on whichever groups this node currently leads. The mail of a removed account is retained for `retention`.
     pub fn new(store: Mailstore, directory: Directory, retention: Duration) -> Self {
-        let kept_ms = u64::try_from(retention.as_millis()).unwrap_or(u64::MAX);
+        let retention_ms = u64::try_from(retention.as_millis()).unwrap_or(u64::MAX);
         Self {
             store,
             directory,
-            retention_ms: kept_ms,
+            retention_ms,
         }
     }
 
     /// Runs one round over the removed accounts of all groups that this node leads.
     async fn run_round(&self, now_ms: u64) -> Result<(), Unavailable> {
-        let led = self.store.led_groups().into_iter();
-        let mut steps: BTreeMap<GroupId, usize> = led.map(|group| (group, SWEEPS_PER_TURN)).collect();
+        let led_groups = self.store.led_groups().into_iter();
+        let mut steps: BTreeMap<GroupId, usize> = led_groups.map(|group| (group, SWEEPS_PER_YIELD)).collect();
         let mut after = None;
         while !steps.is_empty() {
             let page = self.directory.removed_accounts(after, Read::Local).await?;
             for removed in &page.rows {
                 let group = removed.record.group;
-                let Some(left) = steps.get_mut(&group).filter(|_| self.is_due(removed, now_ms)) else {
+                let Some(steps_left) = steps.get_mut(&group).filter(|_| self.is_due(removed, now_ms)) else {
                     continue;
                 };
-                match self.erase(removed, left).await {
+                match self.erase(removed, steps_left).await {
                     // The account was restored in the meantime, or must be retained longer according to the directory's log
                     // timestamps.
                     Ok(()) | Err(EraseError::Directory(ChangeError::Rejected(_))) => {}
                     Err(error) => {
                         tracing::debug!(account = %removed.account, %group, %error, "failed to erase a removed account, will retry");
-                        *left = 0;
+                        *steps_left = 0;
                     }
                 }
-                if *left == 0 {
+                if *steps_left == 0 {
                     steps.remove(&group);
                 }
             }
             after = page.rows.last().map(|removed| removed.account);
-            if !page.more {
+            if !page.has_more {
                 break;
             }
         }
@@ -101,17 +103,12 @@ impl Eraser {
     }
 
     /// Continues to erase one account, for as many steps as its group has left in this round.
-    async fn erase(&self, removed: &RemovedSummary, left: &mut usize) -> Result<(), EraseError> {
+    async fn erase(&self, removed: &RemovedSummary, steps_left: &mut usize) -> Result<(), EraseError> {
         let (account, group) = (removed.account, removed.record.group);
-        let kept_ms = self.retention_ms;
-        self.directory
-            .change(BeginErasure {
-                account,
-                retention_ms: kept_ms,
-            })
-            .await?;
-        while *left > 0 {
-            *left -= 1;
+        let retention_ms = self.retention_ms;
+        self.directory.change(BeginErasure { account, retention_ms }).await?;
+        while *steps_left > 0 {
+            *steps_left -= 1;
             if self.store.erase_batch(account, group).await? {
                 self.store.erase_undeliverable(account).await?;
                 self.directory.change(EndErasure { account }).await?;
@@ -139,13 +136,13 @@ mod tests {
 
     /// A group with an account that the directory knows, and the worker.
     async fn with_eraser() -> (Cluster, Account, SystemGroup, Directory, Eraser) {
-        let mut names = DirectoryReplica::with_domain("a.org");
-        let id = names.active("ann@a.org");
-        let group = names.account(id).group;
+        let mut directory_replica = DirectoryReplica::with_domain("a.org");
+        let id = directory_replica.add_active_account("ann@a.org");
+        let group = directory_replica.account(id).group;
         let cluster = Cluster::new(&[ONE, TWO]);
         let ann = cluster.mailstore().account(id, group);
         ann.ensure(None).await.unwrap();
-        let client = names.into_group();
+        let client = directory_replica.into_group();
         let directory = Directory::new(client.clone());
         let eraser = Eraser::new(cluster.mailstore().clone(), directory.clone(), RETENTION);
         (cluster, ann, client, directory, eraser)
@@ -166,8 +163,8 @@ mod tests {
             pop3: None,
         };
         ann.append(inbox, new).await.unwrap();
-        for doubled in 0..9 {
-            let all: Vec<Uid> = (1..=1 << doubled).map(uid).collect();
+        for doublings in 0..9 {
+            let all: Vec<Uid> = (1..=1 << doublings).map(uid).collect();
             ann.copy(inbox, &all, inbox).await.unwrap();
         }
         eraser.run_round(u64::MAX).await.unwrap();
@@ -180,8 +177,8 @@ mod tests {
         eraser.run_round(u64::MAX).await.unwrap();
         assert!(exists(&ann).await, "its time is not over");
         let faults = [Fault::NotDone, Fault::LostAnswer, Fault::Twice];
-        cluster.groups.plan(ann.group(), faults.map(Some));
-        let mut turns = 0;
+        cluster.groups.queue_faults(ann.group(), faults.map(Some));
+        let mut rounds = 0;
         while !directory
             .removed_accounts(None, Read::Local)
             .await
@@ -190,10 +187,10 @@ mod tests {
             .is_empty()
         {
             eraser.run_round(u64::MAX).await.unwrap();
-            turns += 1;
-            assert!(turns < 9, "it comes to an end");
+            rounds += 1;
+            assert!(rounds < 9, "it comes to an end");
         }
-        assert!(turns > 2 && !exists(&ann).await);
+        assert!(rounds > 2 && !exists(&ann).await);
         cluster.assert_erased(ann.group(), &[account]);
     }
 
@@ -225,10 +222,10 @@ mod tests {
             .await
             .unwrap();
         client.inner().freeze_local_replica(GroupId::SYSTEM);
-        let mut without_that = DirectoryReplica::with_domain("a.org");
-        assert_eq!(without_that.active("ann@a.org"), account);
+        let mut replacement = DirectoryReplica::with_domain("a.org");
+        assert_eq!(replacement.add_active_account("ann@a.org"), account);
         let groups = client.inner();
-        let _left_behind = groups.replica(GroupId::SYSTEM, |old| std::mem::replace(old, without_that.memory));
+        let _left_behind = groups.replica(GroupId::SYSTEM, |old| std::mem::replace(old, replacement.memory));
         eraser.run_round(u64::MAX).await.unwrap();
         assert!(exists(&ann).await);
     }

@@ -106,7 +106,7 @@ mod tests {
         let services = &node.services;
         let address = Address::new("user1@demo.test").expect("an address");
         let password = Secret::new(PASSWORD.to_owned());
-        let again = create(
+        let duplicate = create(
             &services.directory,
             &services.store,
             &services.auth,
@@ -115,7 +115,7 @@ mod tests {
             None,
         )
         .await;
-        assert!(matches!(again, Err(CreateError::Directory(_))), "{again:?}");
+        assert!(matches!(duplicate, Err(CreateError::Directory(_))), "{duplicate:?}");
         assert_eq!(
             services
                 .directory

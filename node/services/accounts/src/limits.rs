@@ -3,18 +3,20 @@
 use std::time::Duration;
 
 /// Interval between rounds that purge deleted mail to free space. Logs are purged and garbage is collected in between.
-pub const DROPPED_EVERY: Duration = Duration::from_secs(30);
+pub const SPACE_PURGE_INTERVAL: Duration = Duration::from_secs(30);
 /// Space that all groups of a shelf free in one round, in thousandths of the shelf. The garbage collector ignores smaller amounts
 /// of garbage.
-pub const DROPPED_PERMILLE: u64 = 5;
+pub const SPACE_PURGE_PERMILLE: u64 = 5;
 /// Upper bound on the space freed in one round: the garbage collector reclaims no more in that time, because it also copies the
 /// live bodies.
-pub const DROPPED_BYTES_MAX: u64 = 128 << 20;
+pub const SPACE_PURGE_BYTES_MAX: u64 = 128 << 20;
 /// Interval at which a node reads from the policy whether deleted mail is retained.
-pub const UNDELETE_POLICY_EVERY: Duration = Duration::from_secs(1);
+pub const UNDELETE_POLICY_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-const _: () = assert!(DROPPED_BYTES_MAX <= DROPPED_EVERY.as_secs() * membership::limits::GARBAGE_BYTES_PER_SECOND / 4);
+const _: () =
+    assert!(SPACE_PURGE_BYTES_MAX <= SPACE_PURGE_INTERVAL.as_secs() * membership::limits::GARBAGE_BYTES_PER_SECOND / 4);
 
 mail_model::limits_table!("node":
-    DROPPED_EVERY, DROPPED_PERMILLE, DROPPED_BYTES_MAX, UNDELETE_POLICY_EVERY,
+    SPACE_PURGE_INTERVAL as "DROPPED_EVERY", SPACE_PURGE_PERMILLE as "DROPPED_PERMILLE",
+    SPACE_PURGE_BYTES_MAX as "DROPPED_BYTES_MAX", UNDELETE_POLICY_POLL_INTERVAL as "UNDELETE_POLICY_EVERY",
 );

@@ -18,7 +18,7 @@ pub(super) async fn list(node: CallContext, call: ListAccounts) -> Result<Page<A
     let page = node.directory.accounts(call.after.map(AccountId), Read::Fresh).await?;
     Ok(Page {
         rows: page.rows.iter().map(row).collect(),
-        more: page.more,
+        more: page.has_more,
     })
 }
 
@@ -118,8 +118,11 @@ pub(super) async fn set_store_quota(node: &CallContext, account: AccountId) -> R
 pub(super) async fn find(node: &CallContext, text: &str) -> Result<(AccountId, Account), ApiError> {
     let directory = &node.directory;
     let address = address(text)?;
-    let none = || ApiError::refused(format_args!("no account has the address {address}"));
-    let id = directory.account_of(&address, Read::Fresh).await?.ok_or_else(none)?;
-    let account = directory.account(id, Read::Fresh).await?.ok_or_else(none)?;
+    let not_found = || ApiError::refused(format_args!("no account has the address {address}"));
+    let id = directory
+        .account_of(&address, Read::Fresh)
+        .await?
+        .ok_or_else(not_found)?;
+    let account = directory.account(id, Read::Fresh).await?.ok_or_else(not_found)?;
     Ok((id, account))
 }

@@ -26,7 +26,10 @@ pub(super) async fn list(node: CallContext, call: ListAliases) -> Result<Page<Al
             targets,
         });
     }
-    Ok(Page { rows, more: page.more })
+    Ok(Page {
+        rows,
+        more: page.has_more,
+    })
 }
 
 /// Formats a target as an administrator would write it.
@@ -68,8 +71,8 @@ async fn parse_targets(node: &CallContext, texts: &[String]) -> Result<Vec<Targe
 pub(super) async fn parse_members(node: &CallContext, texts: &[String]) -> Result<Vec<Target>, ApiError> {
     let mut targets = Vec::with_capacity(texts.len());
     for text in texts {
-        let named = address(text)?;
-        targets.push(match node.directory.resolve(&named).await {
+        let target_address = address(text)?;
+        targets.push(match node.directory.resolve(&target_address).await {
             Err(ResolveError::NoSuchDomain) => remote_target(node, text).await?,
             Err(ResolveError::Unavailable(error)) => return Err(error.into()),
             _ => parse_target(node, text).await?,
@@ -84,7 +87,7 @@ async fn remote_target(node: &CallContext, text: &str) -> Result<Target, ApiErro
             "{text} does not exist in this cluster, and mail leaves for other sites only if the cluster file has [outbound]"
         )));
     }
-    ensure_level(node, Level::MAIL_OUT).await?;
+    ensure_level(node, Level::OUTBOUND_MAIL).await?;
     let address = new_address(text)?;
     if !is_site(address.domain()) {
         return Err(ApiError::refused(format_args!(
@@ -93,8 +96,8 @@ async fn remote_target(node: &CallContext, text: &str) -> Result<Target, ApiErro
     }
     let keeps_case = node.directory.level(Read::Fresh).await? >= Level::FORWARDING;
     Ok(match Mailbox::parse(text) {
-        Some(written) if keeps_case && written.local() != address.local() => {
-            Target::RemoteCased(address, written.local().into())
+        Some(as_written) if keeps_case && as_written.local() != address.local() => {
+            Target::RemoteCased(address, as_written.local().into())
         }
         _ => Target::Remote(address),
     })

@@ -13,16 +13,16 @@ pub(super) async fn add(node: CallContext, call: AddAnnouncement) -> Result<u64,
     if text.is_empty() {
         return Err(ApiError::refused("the announcement is empty"));
     }
-    if let Some(letter) = text
+    if let Some(character) = text
         .chars()
-        .find(|letter| letter.is_control() && !matches!(letter, '\n' | '\t'))
+        .find(|character| character.is_control() && !matches!(character, '\n' | '\t'))
     {
         return Err(ApiError::refused(format_args!(
             "the announcement has the control character {}: write plain text",
-            letter.escape_unicode()
+            character.escape_unicode()
         )));
     }
-    ensure_level(&node, Level::ONE_NAME).await?;
+    ensure_level(&node, Level::SERVICE_ADDRESSES).await?;
     Ok(node.directory.add_announcement(text).await?)
 }
 
@@ -30,15 +30,15 @@ pub(super) async fn withdraw(
     node: CallContext,
     WithdrawAnnouncement { number }: WithdrawAnnouncement,
 ) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::ONE_NAME).await?;
+    ensure_level(&node, Level::SERVICE_ADDRESSES).await?;
     let command = cluster_directory::WithdrawAnnouncement { number };
     node.directory.change(command).await?;
     Ok(Done {})
 }
 
 pub(super) async fn list(node: CallContext, _: ListAnnouncements) -> Result<Vec<AnnouncementRow>, ApiError> {
-    ensure_level(&node, Level::ONE_NAME).await?;
-    let all = node.directory.announcements(Read::Fresh).await?;
+    ensure_level(&node, Level::SERVICE_ADDRESSES).await?;
+    let announcements = node.directory.announcements(Read::Fresh).await?;
     let row = |Announcement { number, time_ms, text }| AnnouncementRow { number, time_ms, text };
-    Ok(all.into_iter().map(row).collect())
+    Ok(announcements.into_iter().map(row).collect())
 }

@@ -46,21 +46,21 @@ impl Drop for Audit {
 
 /// Formats the name and fields of a call. Values are JSON-encoded, so that they cannot forge another line.
 fn describe_call<C: Call>(call: &C) -> String {
-    let mut words = vec![C::PATH.trim_start_matches("/v1/").replace('/', " ")];
+    let mut parts = vec![C::PATH.trim_start_matches("/v1/").replace('/', " ")];
     if let Ok(Value::Object(fields)) = serde_json::to_value(call) {
-        let shown = fields
+        let public_fields = fields
             .iter()
             .filter(|(name, _)| !name.contains("password") && !name.contains("secret"));
-        words.extend(shown.map(|(name, value)| format!("{name}={value}")));
+        parts.extend(public_fields.map(|(name, value)| format!("{name}={value}")));
     }
-    words.join(" ")
+    parts.join(" ")
 }
 
 #[cfg(test)]
 mod tests {
     use cluster_config::admin::{GetNode, Password, SetPassword};
     use mail_model::NodeId;
-    use node_base::limits::EVENTS_SERIES_WITHIN;
+    use node_base::limits::EVENTS_SERIES_WINDOW;
 
     use super::*;
 
@@ -77,7 +77,7 @@ mod tests {
         begin("ann").end(Some(FailureKind::Refused));
         (0..21).for_each(|_| begin("ann").end(None));
         drop(begin("eve"));
-        tokio::time::sleep(2 * EVENTS_SERIES_WITHIN).await;
+        tokio::time::sleep(2 * EVENTS_SERIES_WINDOW).await;
         let line = r#"account password address="bob@a.org\n""#.to_owned();
         let event = |name, lines| (format!("administrator {name} made changes"), lines);
         let expected = [
@@ -85,7 +85,7 @@ mod tests {
             event("ann", vec![line.clone()]),
             event("eve", vec![format!("outcome unknown: {line}")]),
         ];
-        let noted = journal.pending().into_iter().map(|event| (event.text, event.evidence));
-        assert_eq!(noted.collect::<Vec<_>>(), expected);
+        let recorded = journal.pending().into_iter().map(|event| (event.text, event.evidence));
+        assert_eq!(recorded.collect::<Vec<_>>(), expected);
     }
 }

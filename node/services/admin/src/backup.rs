@@ -3,10 +3,10 @@
 use std::io::ErrorKind;
 use std::sync::Arc;
 
-use backup::limits::{BACKUP_REACHED_WITHIN, BACKUP_READBACK_TIMEOUT};
-use backup::{BackupSnapshot, Target, next_run_ms, without_absent_nodes, wrappers};
-use backup_archive::place::{Address, Credential, connect};
-use backup_archive::{Archive, ArchiveError, Label, Place, SealingKey};
+use backup::limits::{BACKUP_DESTINATION_TIMEOUT, BACKUP_READBACK_TIMEOUT};
+use backup::{BackupSnapshot, Target, load_wrapping_keys, next_run_ms, without_absent_nodes};
+use backup_archive::destination::{Address, Credential, connect};
+use backup_archive::{Archive, ArchiveError, Destination, Label, SealingKey};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::admin::{
@@ -30,40 +30,40 @@ pub(super) async fn current_state(node: &CallContext) -> Result<BackupSnapshot, 
         true => cluster_directory::BackupState::default(),
         false => without_absent_nodes(local, directory.backup(Read::Fresh).await?, now_ms),
     };
-    let before = node.backup.borrow();
-    Ok(before.next_snapshot(state, before.behind_s.clone(), now_ms))
+    let previous = node.backup.borrow();
+    Ok(previous.next_snapshot(state, previous.behind_s.clone(), now_ms))
 }
 
 pub(super) async fn get(node: CallContext, _: GetBackup) -> Result<BackupReport, ApiError> {
     let (local, state) = (&node.local, current_state(&node).await?.state);
     // A base snapshot that is not read back in time is shown as unverified.
     let mut latest = node.backup.subscribe();
-    let read_back = async { latest.wait_for(|seen| seen.has_read_back(&state)).await.is_ok() };
+    let read_back = async { latest.wait_for(|snapshot| snapshot.has_read_back(&state)).await.is_ok() };
     let _ = timeout(BACKUP_READBACK_TIMEOUT, read_back).await;
-    let before = node.backup.borrow().clone();
-    let seen = before.next_snapshot(state, before.behind_s.clone(), now_ms());
-    let backup = &seen.state.backup;
-    let latest = node.delivery.zone.at(backup.run_ms);
+    let previous = node.backup.borrow().clone();
+    let snapshot = previous.next_snapshot(state, previous.behind_s.clone(), now_ms());
+    let backup = &snapshot.state.backup;
+    let latest = node.delivery.zone.zoned_datetime(backup.run_ms);
     Ok(BackupReport {
-        place: backup.place.as_ref().map(|place| place.address.clone()),
+        place: backup.destination.as_ref().map(|place| place.address.clone()),
         schedule: BackupScheduleRow {
             at_minute: backup.schedule.at_minute,
             every_days: backup.schedule.every_days,
             log_every_s: backup.schedule.log_every_s,
             time_zone: latest.time_zone().iana_name().unwrap_or("UTC").to_owned(),
         },
-        run_ms: backup.place.as_ref().map(|_| backup.run_ms),
-        next_run_ms: next_run_ms(&seen.state, &latest),
-        groups: seen.rows(&local.names),
-        troubles: seen.problems(&local.names, now_ms()),
+        run_ms: backup.destination.as_ref().map(|_| backup.run_ms),
+        next_run_ms: next_run_ms(&snapshot.state, &latest),
+        groups: snapshot.rows(&local.names),
+        troubles: snapshot.problems(&local.names, now_ms()),
     })
 }
 
 pub(super) async fn probe(node: CallContext, call: ProbeArchive) -> Result<Option<ArchiveRow>, ApiError> {
     ensure_level(&node, Level::BACKUP).await?;
-    let place = place(&call.place, &call.secret)?;
-    let reach = async {
-        let label = match Archive::open(place.clone()).await {
+    let destination = connect_destination(&call.place, &call.secret)?;
+    let probe_archive = async {
+        let label = match Archive::open(destination.clone()).await {
             Err(ArchiveError::NoArchive) => return Ok(None),
             archive => archive?.label().clone(),
         };
@@ -76,11 +76,11 @@ pub(super) async fn probe(node: CallContext, call: ProbeArchive) -> Result<Optio
         };
         if is_ours {
             // This call fails if this node cannot write to the backup destination.
-            row.replaces_files = Archive::create(place, label).await?.replaces_files().await?;
+            row.replaces_files = Archive::create(destination, label).await?.replaces_files().await?;
         }
         Ok(Some(row))
     };
-    with_place_timeout(&node, &call.place, reach).await
+    with_destination_timeout(&node, &call.place, probe_archive).await
 }
 
 pub(super) async fn create_archive(node: CallContext, call: CreateArchive) -> Result<(), ApiError> {
@@ -89,16 +89,16 @@ pub(super) async fn create_archive(node: CallContext, call: CreateArchive) -> Re
     let label = Label {
         cluster: node.local.plan.cluster,
         key: backup_archive::KeyId(call.key),
-        sealed_key: bytes(&call.secret_key)?,
+        sealed_key: decode_secret(&call.secret_key)?,
         // A cluster that was bootstrapped without the key of its CA has only the backup key.
         sealed_authority_key: sealed.unwrap_or_default(),
     };
     if let Address::Dir(dir) = address(&call.place)? {
         // Create only the last path component, so that an unmounted disk remains an error.
-        let made = spawn_blocking(move || std::fs::create_dir(dir))
+        let created = spawn_blocking(move || std::fs::create_dir(dir))
             .await
             .map_err(ApiError::unavailable)?;
-        if let Some(error) = made.err().filter(|error| error.kind() != ErrorKind::AlreadyExists) {
+        if let Some(error) = created.err().filter(|error| error.kind() != ErrorKind::AlreadyExists) {
             return Err(refusal(
                 &node,
                 &call.place,
@@ -106,28 +106,28 @@ pub(super) async fn create_archive(node: CallContext, call: CreateArchive) -> Re
             ));
         }
     }
-    let create = Archive::create(place(&call.place, &call.secret)?, label);
-    with_place_timeout(&node, &call.place, create).await.map(drop)
+    let create = Archive::create(connect_destination(&call.place, &call.secret)?, label);
+    with_destination_timeout(&node, &call.place, create).await.map(drop)
 }
 
-pub(super) async fn set_place(node: CallContext, call: SetBackupDestination) -> Result<u64, ApiError> {
+pub(super) async fn set_destination(node: CallContext, call: SetBackupDestination) -> Result<u64, ApiError> {
     ensure_level(&node, Level::BACKUP).await?;
     let directory = &node.directory;
-    let key = SealingKey::from_bytes(&bytes(&call.secret_key)?).ok_or_else(unreadable)?;
+    let key = SealingKey::from_bytes(&decode_secret(&call.secret_key)?).ok_or_else(unreadable_secret_error)?;
     let target = Target::new(address(&call.place)?, credential(&call.secret)?, key).map_err(ApiError::refused)?;
-    let (archive, _) = with_place_timeout(&node, &call.place, target.writer()).await?;
+    let (archive, _) = with_destination_timeout(&node, &call.place, target.writer()).await?;
     if archive.label().cluster != node.local.plan.cluster {
         return Err(refusal(&node, &call.place, "it has the archive of another cluster"));
     }
-    let replaces = directory.backup(Read::Fresh).await?.backup.place;
+    let replaces = directory.backup(Read::Fresh).await?.backup.destination;
     if replaces.as_ref().map(|old| &old.address) != call.replaces.as_ref() {
         return Err(ApiError::refused(cluster_directory::Rejection::BackupChanged));
     }
-    let wrappers = wrappers(&node.local, directory, Read::Fresh).await;
+    let wrappers = load_wrapping_keys(&node.local, directory, Read::Fresh).await;
     let place = wrappers.and_then(|wrappers| target.wrap(&wrappers));
     let command = cluster_directory::SetBackupDestination {
-        replaces,
-        place: place.map_err(ApiError::unavailable)?,
+        previous: replaces,
+        destination: place.map_err(ApiError::unavailable)?,
         begins_run: true,
     };
     directory.change(command).await?;
@@ -162,22 +162,25 @@ async fn latest_run(node: &CallContext) -> Result<u64, ApiError> {
     Ok(state.map_err(ApiError::uncertain)?.backup.run_ms)
 }
 
-async fn with_place_timeout<T>(
+async fn with_destination_timeout<T>(
     node: &CallContext,
-    place: &str,
-    work: impl Future<Output = Result<T, ArchiveError>>,
+    destination: &str,
+    operation: impl Future<Output = Result<T, ArchiveError>>,
 ) -> Result<T, ApiError> {
-    match timeout(BACKUP_REACHED_WITHIN, work).await {
-        Ok(outcome) => outcome.map_err(|error| refusal(node, place, error)),
-        Err(_) => Err(refusal(node, place, "it does not answer")),
+    match timeout(BACKUP_DESTINATION_TIMEOUT, operation).await {
+        Ok(outcome) => outcome.map_err(|error| refusal(node, destination, error)),
+        Err(_) => Err(refusal(node, destination, "it does not answer")),
     }
 }
 
-fn refusal(node: &CallContext, place: &str, why: impl std::fmt::Display) -> ApiError {
-    ApiError::refused(format_args!("node {} cannot use {place}: {why}", node.local.name))
+fn refusal(node: &CallContext, destination: &str, reason: impl std::fmt::Display) -> ApiError {
+    ApiError::refused(format_args!(
+        "node {} cannot use {destination}: {reason}",
+        node.local.name
+    ))
 }
 
-fn place(text: &str, access: &BackupAccess) -> Result<Arc<dyn Place>, ApiError> {
+fn connect_destination(text: &str, access: &BackupAccess) -> Result<Arc<dyn Destination>, ApiError> {
     connect(&address(text)?, &credential(access)?).map_err(ApiError::refused)
 }
 
@@ -186,13 +189,13 @@ fn address(text: &str) -> Result<Address, ApiError> {
 }
 
 fn credential(access: &BackupAccess) -> Result<Credential, ApiError> {
-    Credential::from_bytes(&bytes(&access.0)?).ok_or_else(unreadable)
+    Credential::from_bytes(&decode_secret(&access.0)?).ok_or_else(unreadable_secret_error)
 }
 
-fn bytes(secret: &Password) -> Result<Vec<u8>, ApiError> {
-    STANDARD.decode(&secret.0).map_err(|_| unreadable())
+fn decode_secret(secret: &Password) -> Result<Vec<u8>, ApiError> {
+    STANDARD.decode(&secret.0).map_err(|_| unreadable_secret_error())
 }
 
-fn unreadable() -> ApiError {
+fn unreadable_secret_error() -> ApiError {
     ApiError::refused("the key or the credential in the call cannot be read")
 }

@@ -50,5 +50,5 @@ async fn ensure_acme(node: &CallContext) -> Result<(), ApiError> {
             cluster_config::page("docs/admin/certificates.md")
         )));
     }
-    ensure_level(node, Level::ONE_NAME).await
+    ensure_level(node, Level::SERVICE_ADDRESSES).await
 }

@@ -11,7 +11,7 @@ use mail_model::{GroupId, MailboxId};
 use super::CallContext;
 use super::accounts::find;
 use super::failure::ApiError;
-use crate::limits::COMPARED_WITHIN;
+use crate::limits::COMPARISON_TIMEOUT;
 
 pub(super) async fn check(node: CallContext, call: CheckAccount) -> Result<CheckRow, ApiError> {
     let (id, account) = find(&node, &call.address).await?;
@@ -30,14 +30,14 @@ pub(super) async fn check(node: CallContext, call: CheckAccount) -> Result<Check
 pub(super) async fn check_mail(node: CallContext, call: CheckMail) -> Result<MailCheckRow, ApiError> {
     let (id, account) = find(&node, &call.address).await?;
     let account = node.store.account(id, account.group);
-    let found = Box::pin(account.find_unreadable((MailboxId(call.from.0), call.from.1))).await?;
+    let unreadable = Box::pin(account.find_unreadable((MailboxId(call.from.0), call.from.1))).await?;
     let mut findings = Vec::new();
-    for (folder, message) in found.messages {
+    for (folder, message) in unreadable.messages {
         let headline = account.headline_if_known(message.hot.body).await;
         let (uid, from, subject) = (message.uid, one_line(&headline.from), one_line(&headline.subject));
         findings.push(format!("UID {uid} in {folder} cannot be read, from {from}: {subject}"));
     }
-    let next = found.next.map(|(mailbox, uid)| (mailbox.0, uid));
+    let next = unreadable.next.map(|(mailbox, uid)| (mailbox.0, uid));
     Ok(MailCheckRow { findings, next })
 }
 
@@ -62,25 +62,25 @@ pub(super) async fn compare_group(node: CallContext, call: CompareGroup) -> Resu
     let group = GroupId(call.group);
     let began = Instant::now();
     let comparison = loop {
-        let compared = node
+        let result = node
             .local
             .replicator
             .compare(group)
             .await
             .map_err(ApiError::unavailable)?;
-        let comparison = compared.ok_or_else(|| ApiError::unavailable("another node leads the group"))?;
+        let comparison = result.ok_or_else(|| ApiError::unavailable("another node leads the group"))?;
         if comparison.is_finished() {
             break comparison;
         }
-        if began.elapsed() > COMPARED_WITHIN {
+        if began.elapsed() > COMPARISON_TIMEOUT {
             return Err(ApiError::unavailable("its replicas are still being read; retry later"));
         }
     };
     let findings = match comparison.divergent_replicas() {
         _ if comparison.is_equal() => Vec::new(),
         None => vec!["its replicas differ, and no majority agrees".to_owned()],
-        Some(odd_ones) => {
-            let places = odd_ones
+        Some(divergent) => {
+            let places = divergent
                 .into_iter()
                 .map(|(_, place)| node.local.names.qualified_shelf(place.shelf));
             places

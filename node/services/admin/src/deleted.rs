@@ -14,13 +14,15 @@ use cluster_directory::Read;
 use inspect::amounts::bytes;
 use mail_model::{Level, MailboxName};
 use mailstore::Account;
-use mailstore::front::{DeletedFilter as Filter, DeletedSelection, ErrorClass, Freshness, Headline, StepProgress};
+use mailstore::front::{
+    DeletedFilter as Filter, DeletedSelection, ErrorClass, Freshness, SenderAndSubject, StepProgress,
+};
 use tokio::time::Instant;
 
 use super::failure::ApiError;
 use super::level::ensure_level;
 use super::{CallContext, accounts};
-use crate::limits::UNDELETE_STEPS_WITHIN;
+use crate::limits::UNDELETE_STEPS_TIMEOUT;
 
 pub(super) async fn list(node: CallContext, call: ListDeleted) -> Result<DeletedReport, ApiError> {
     let account = find(&node, &call.address).await?;
@@ -32,12 +34,12 @@ pub(super) async fn list(node: CallContext, call: ListDeleted) -> Result<Deleted
         bytes: amount.bytes,
         folders: folder_rows(&selection),
         latest: latest_rows(&account, &selection, call.limit.min(DELETED_ROWS_MAX)).await?,
-        left_out: left_out(&selection),
+        left_out: excluded_mail(&selection),
     })
 }
 
 pub(super) async fn undelete(node: CallContext, call: Undelete) -> Result<DeletedMailOutcome, ApiError> {
-    let until = Instant::now() + UNDELETE_STEPS_WITHIN;
+    let deadline = Instant::now() + UNDELETE_STEPS_TIMEOUT;
     let account = find(&node, &call.address).await?;
     let selection = account.select_deleted(&parse_filter(call.filter)?).await?;
     let (quota, amount) = (account.quota(Freshness::Seen).await?, selection.amount());
@@ -52,20 +54,20 @@ pub(super) async fn undelete(node: CallContext, call: Undelete) -> Result<Delete
             bytes(limit)
         )));
     }
-    change_reply(&selection, account.undelete(&selection, until).await)
+    change_reply(&selection, account.undelete(&selection, deadline).await)
 }
 
 pub(super) async fn forget(node: CallContext, call: ForgetDeleted) -> Result<DeletedMailOutcome, ApiError> {
-    let until = Instant::now() + UNDELETE_STEPS_WITHIN;
+    let deadline = Instant::now() + UNDELETE_STEPS_TIMEOUT;
     let account = find(&node, &call.address).await?;
-    let selection = account.select_to_forget(&parse_filter(call.filter)?).await?;
-    change_reply(&selection, account.forget_deleted(&selection, until).await)
+    let selection = account.select_to_purge(&parse_filter(call.filter)?).await?;
+    change_reply(&selection, account.purge_selection(&selection, deadline).await)
 }
 
 async fn find(node: &CallContext, address: &str) -> Result<Account, ApiError> {
     ensure_level(node, Level::UNDELETE).await?;
     let (id, account) = accounts::find(node, address).await?;
-    if !node.store.has_undelete(account.group) {
+    if !node.store.supports_undelete(account.group) {
         let (group, level) = (account.group, Level::UNDELETE);
         return Err(ApiError::unavailable(format_args!(
             "group {group} has not taken up level {level} yet"
@@ -89,24 +91,24 @@ fn parse_filter(filter: DeletedFilter) -> Result<Filter, ApiError> {
     })
 }
 
-fn change_reply(selection: &DeletedSelection, stepped: StepProgress) -> Result<DeletedMailOutcome, ApiError> {
-    let (more, trouble) = match stepped.has_more {
+fn change_reply(selection: &DeletedSelection, progress: StepProgress) -> Result<DeletedMailOutcome, ApiError> {
+    let (more, trouble) = match progress.has_more {
         Ok(more) => (more, None),
-        Err(error) if stepped.steps == 0 || error.class() == ErrorClass::Uncertain => return Err(error.into()),
+        Err(error) if progress.steps == 0 || error.class() == ErrorClass::Uncertain => return Err(error.into()),
         Err(error) => (false, Some(error.to_string())),
     };
     let folders = selection.folders.iter().take(DELETED_ROWS_MAX);
     Ok(DeletedMailOutcome {
-        messages: stepped.done.messages,
-        bytes: stepped.done.bytes,
+        messages: progress.processed.messages,
+        bytes: progress.processed.bytes,
         folders: folders.map(|folder| folder.name.to_string()).collect(),
         more,
         trouble,
-        left_out: left_out(selection),
+        left_out: excluded_mail(selection),
     })
 }
 
-fn left_out(selection: &DeletedSelection) -> ExcludedMail {
+fn excluded_mail(selection: &DeletedSelection) -> ExcludedMail {
     let row = |(folder, messages): (&String, &u64)| RemainingCopiesRow {
         folder: folder.clone(),
         messages: *messages,
@@ -152,15 +154,15 @@ async fn latest_rows(
     selection: &DeletedSelection,
     limit: usize,
 ) -> Result<Vec<DeletedRow>, ApiError> {
-    let mut all = Vec::new();
+    let mut all_mail = Vec::new();
     for folder in &selection.folders {
-        all.extend(folder.mail.iter().map(|mail| (&folder.name, mail)));
+        all_mail.extend(folder.mail.iter().map(|mail| (&folder.name, mail)));
     }
-    all.sort_by_key(|(_, mail)| mail.deleted_ms);
-    let latest = &all[all.len().saturating_sub(limit)..];
+    all_mail.sort_by_key(|(_, mail)| mail.deleted_ms);
+    let latest = &all_mail[all_mail.len().saturating_sub(limit)..];
     let bodies: Vec<_> = latest.iter().map(|(_, mail)| mail.message.body).collect();
-    let short = |headline: Headline| (one_line(&headline.from), one_line(&headline.subject));
-    let rows = latest.iter().zip(account.headlines(&bodies, short).await?);
+    let summarize = |headline: SenderAndSubject| (one_line(&headline.from), one_line(&headline.subject));
+    let rows = latest.iter().zip(account.headlines(&bodies, summarize).await?);
     let rows = rows.map(|((folder, mail), (from, subject))| DeletedRow {
         folder: folder.to_string(),
         deleted_ms: mail.deleted_ms,

@@ -10,7 +10,7 @@ use super::level::ensure_level;
 
 pub(super) async fn get(node: CallContext, _: GetDkim) -> Result<DkimReport, ApiError> {
     let directory = &node.directory;
-    if directory.level(Read::Fresh).await? < Level::MAIL_OUT {
+    if directory.level(Read::Fresh).await? < Level::OUTBOUND_MAIL {
         return Ok(DkimReport::default());
     }
     let keys = directory.dkim_keys(Read::Fresh).await?;
@@ -24,7 +24,7 @@ pub(super) async fn get(node: CallContext, _: GetDkim) -> Result<DkimReport, Api
 }
 
 pub(super) async fn rotate(node: CallContext, call: RotateDkim) -> Result<(), ApiError> {
-    ensure_level(&node, Level::MAIL_OUT).await?;
+    ensure_level(&node, Level::OUTBOUND_MAIL).await?;
     let command = cluster_directory::RotateDkim { revokes: call.revoke };
     node.directory.change(command).await?;
     Ok(())

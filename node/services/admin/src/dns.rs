@@ -9,13 +9,13 @@ use super::failure::ApiError;
 use super::inventory::fresh_topology;
 
 pub(super) async fn public(node: CallContext, _: GetPublicAddresses) -> Result<PublicAddressReport, ApiError> {
-    let (topology, needed) = (fresh_topology(&node).await?, Level::ONE_NAME);
-    if topology.cluster.level < needed {
+    let (topology, required_level) = (fresh_topology(&node).await?, Level::SERVICE_ADDRESSES);
+    if topology.cluster.level < required_level {
         return Err(ApiError::refused(format_args!(
-            "this needs level {needed}: holdfast upgrade status says how to get there"
+            "this needs level {required_level}: holdfast upgrade status says how to get there"
         )));
     }
-    let holder = topology.floating_term.and_then(|turn| turn.holder);
+    let holder = topology.floating_term.and_then(|term| term.holder);
     Ok(PublicAddressReport {
         nodes: public_nodes(&topology, &node.local.replicator.health()),
         holder: holder.map(|holder| node.local.names.node(holder)),

@@ -17,7 +17,7 @@ pub(super) async fn list(node: CallContext, call: ListDomains) -> Result<Page<Do
     for summary in page.rows {
         let (mut alias_of, mut catch_all, mut detail) = (None, None, None);
         match summary.kind {
-            DomainKind::AliasOf(of) => alias_of = Some(of.to_string()),
+            DomainKind::AliasOf(main_domain) => alias_of = Some(main_domain.to_string()),
             DomainKind::Own {
                 catch_all: target,
                 detail: on,
@@ -35,7 +35,10 @@ pub(super) async fn list(node: CallContext, call: ListDomains) -> Result<Page<Do
             detail,
         });
     }
-    Ok(Page { rows, more: page.more })
+    Ok(Page {
+        rows,
+        more: page.has_more,
+    })
 }
 
 pub(super) async fn add(node: CallContext, call: AddDomain) -> Result<Done, ApiError> {
@@ -46,7 +49,7 @@ pub(super) async fn add(node: CallContext, call: AddDomain) -> Result<Done, ApiE
             directory
                 .change(AddDomainAlias {
                     alias: name,
-                    of: domain(of)?,
+                    target_domain: domain(of)?,
                 })
                 .await?
         }
@@ -69,15 +72,15 @@ pub(super) async fn remove(node: CallContext, call: RemoveDomain) -> Result<Done
 }
 
 async fn is_alias(node: &CallContext, text: &str) -> Result<bool, ApiError> {
-    let wanted = domain(text)?;
+    let name = domain(text)?;
     let mut after = None;
     loop {
         let page = node.directory.domains(after, Read::Fresh).await?;
-        if let Some(found) = page.rows.iter().find(|row| row.domain == wanted) {
+        if let Some(found) = page.rows.iter().find(|row| row.domain == name) {
             return Ok(matches!(found.kind, DomainKind::AliasOf(_)));
         }
         match page.rows.last() {
-            Some(last) if page.more => after = Some(last.domain.clone()),
+            Some(last) if page.has_more => after = Some(last.domain.clone()),
             // The directory will report the error.
             _ => return Ok(false),
         }

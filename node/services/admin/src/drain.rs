@@ -75,43 +75,43 @@ fn ensure_drainable(
     shelves: &[ShelfId],
     accept_risk: bool,
 ) -> Result<(), ApiError> {
-    let spots = local.machines.current().shelf_sites();
-    let mut situation = PlannerInput {
-        sites: &spots,
+    let sites = local.machines.current().shelf_sites();
+    let mut planner_input = PlannerInput {
+        sites: &sites,
         groups: &by_group(&topology.assignments()),
-        shelves: local.replicator.health().conditions(&spots, |shelf| {
+        shelves: local.replicator.health().conditions(&sites, |shelf| {
             shelves
                 .contains(&shelf)
                 .then_some(Drain::Safely)
                 .or(topology.drain(shelf))
         }),
     };
-    let pruned_groups = situation.without_surplus_learners();
+    let pruned_groups = planner_input.without_surplus_learners();
     if topology.cluster.level >= Level::GROWTH {
-        situation.groups = &pruned_groups;
+        planner_input.groups = &pruned_groups;
     }
     let DrainForecast {
-        mut stuck,
-        mut weakened,
+        unplaceable_groups: mut stuck,
+        less_safe_groups: mut weakened,
     } = DrainForecast::default();
-    for forecast in shelves.iter().map(|shelf| situation.forecast_drain(*shelf)) {
-        stuck.extend(forecast.stuck);
-        weakened.extend(forecast.weakened);
+    for forecast in shelves.iter().map(|shelf| planner_input.forecast_drain(*shelf)) {
+        stuck.extend(forecast.unplaceable_groups);
+        weakened.extend(forecast.less_safe_groups);
     }
-    let others = spots
+    let others = sites
         .iter()
-        .map(|spot| spot.shelf)
+        .map(|site| site.shelf)
         .filter(|other| !shelves.contains(other));
-    let closed = others.filter_map(|other| {
-        let why = unavailable_reason(situation.shelves.get(&other)?)?;
-        Some(format!(" {} {why}.", local.names.qualified_shelf(other)))
+    let unavailable_shelves = others.filter_map(|other| {
+        let reason = unavailable_reason(planner_input.shelves.get(&other)?)?;
+        Some(format!(" {} {reason}.", local.names.qualified_shelf(other)))
     });
-    let closed: String = closed.collect();
+    let unavailable_shelves: String = unavailable_shelves.collect();
     let list = |groups: &[GroupId]| group_list(BTreeSet::from_iter(groups.iter().map(|group| group.0)));
     if !stuck.is_empty() {
-        let voters = |group: &GroupId| situation.groups.get(group).map(|rows| voter_count(rows, *group));
+        let voters = |group: &GroupId| planner_input.groups.get(group).map(|rows| voter_count(rows, *group));
         return Err(ApiError::refused(format_args!(
-            "{name} cannot be drained: no other shelf can take a replica of {}.{closed} Add a node or shelf first{}",
+            "{name} cannot be drained: no other shelf can take a replica of {}.{unavailable_shelves} Add a node or shelf first{}",
             list(&stuck),
             drain_alternative(&Vec::from_iter(stuck.iter().filter_map(voters)))
         )));
@@ -119,7 +119,7 @@ fn ensure_drainable(
     if !weakened.is_empty() && !accept_risk {
         return Err(ApiError::refused(format_args!(
             "draining {name} would lower what the cluster survives: two replicas of {} would share a node or a label, and one \
-             failure would take both.{closed} Nothing was changed. To drain it anyway, add --accept-risk",
+             failure would take both.{unavailable_shelves} Nothing was changed. To drain it anyway, add --accept-risk",
             list(&weakened)
         )));
     }
@@ -141,7 +141,7 @@ fn drain_alternative(voters: &[usize]) -> &'static str {
 pub(super) fn unavailable_reason(shelf: &ShelfCondition) -> Option<&'static str> {
     match shelf.free_space {
         _ if shelf.drain.is_some() => Some("is drained"),
-        _ if shelf.is_away => Some("is down"),
+        _ if shelf.is_unavailable => Some("is down"),
         FreeSpaceClass::Enough => None,
         _ => Some("is too full"),
     }

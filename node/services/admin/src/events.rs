@@ -14,7 +14,7 @@ pub(super) async fn list(node: CallContext, call: ListEvents) -> Result<Page<Eve
     let rows = rows.map(|entry| row(names, Some(entry.number), entry.event));
     Ok(Page {
         rows: rows.collect(),
-        more: page.more,
+        more: page.has_more,
     })
 }
 

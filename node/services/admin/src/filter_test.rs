@@ -20,7 +20,7 @@ pub(super) async fn try_message(node: CallContext, call: TestScreening) -> Resul
         return Err(ApiError::refused("no mail is screened until holdfast upgrade finish"));
     }
     let message = STANDARD.decode(&call.message);
-    let content = Content::of(
+    let content = Content::from_bytes(
         message
             .map_err(|_| ApiError::refused("the message is not in base64"))?
             .into(),
@@ -28,7 +28,7 @@ pub(super) async fn try_message(node: CallContext, call: TestScreening) -> Resul
     let sender = call.sender.unwrap_or_else(|| sender_in(content.header()));
     let (id, client) = (
         DeliveryId::random().to_string(),
-        call.client.map(|it| it.to_canonical()),
+        call.client.map(|address| address.to_canonical()),
     );
     let is_untrusted =
         |client| delivery.relay_policy.relay_host(Peer::Ip(client)).is_none() && !screening.is_trusted_relay(client);
@@ -41,7 +41,7 @@ pub(super) async fn try_message(node: CallContext, call: TestScreening) -> Resul
         hello: call.hello,
         sender: reverse_path(&sender)?,
         recipients: recipients(&delivery.directory, &call.recipients).await?,
-        is_trial: true,
+        is_dry_run: true,
     };
     let pending = screening.begin(&envelope);
     let received = Received {
@@ -54,10 +54,10 @@ pub(super) async fn try_message(node: CallContext, call: TestScreening) -> Resul
         only_recipient: None,
         date: delivery.zone.now(),
     };
-    let judged = screening
+    let judgement = screening
         .judge(&delivery.directory, pending, &envelope, &received, &content)
         .await;
-    let (findings, recipients) = (judged.findings, &envelope.recipients);
+    let (findings, recipients) = (judgement.findings, &envelope.recipients);
     let verdicts = verdicts(&findings, 0..recipients.len());
     Ok(ScreeningTestReport {
         sender,
@@ -68,7 +68,7 @@ pub(super) async fn try_message(node: CallContext, call: TestScreening) -> Resul
 
 /// The address in Return-Path, or else in From. Empty if neither field has an address.
 fn sender_in(header: &[u8]) -> String {
-    match fields(header).iter().find(|field| field.is("Return-Path")) {
+    match fields(header).iter().find(|field| field.has_name("Return-Path")) {
         Some(field) => String::from_utf8_lossy(field.value.trim_ascii()).replace(['<', '>'], ""),
         None => match authors(header).first() {
             Some(Author::Address(author)) => author.quoted(),
@@ -89,15 +89,15 @@ fn reverse_path(sender: &str) -> Result<ReversePath, ApiError> {
     })
 }
 
-async fn recipients(directory: &Directory, given: &[String]) -> Result<Vec<Recipient>, ApiError> {
-    if given.is_empty() {
+async fn recipients(directory: &Directory, addresses: &[String]) -> Result<Vec<Recipient>, ApiError> {
+    if addresses.is_empty() {
         return route_recipients(
             "the postmaster (name a recipient with --to)",
             directory.resolve_postmaster().await,
         );
     }
     let mut recipients = Vec::new();
-    for text in given {
+    for text in addresses {
         let address = Address::new(text).map_err(|_| ApiError::refused(format_args!("{text:?} is not an address")))?;
         recipients.extend(route_recipients(text, directory.resolve(&address).await)?);
     }
@@ -107,32 +107,33 @@ async fn recipients(directory: &Directory, given: &[String]) -> Result<Vec<Recip
 fn route_recipients(name: &str, route: Result<Route, ResolveError>) -> Result<Vec<Recipient>, ApiError> {
     let Route {
         accounts,
-        remote: elsewhere,
+        remote: remote_targets,
     } = route.map_err(|error| match error {
         ResolveError::Unavailable(error) => error.into(),
         error => ApiError::refused(format_args!("{name}: {error}")),
     })?;
-    let here = accounts
+    let local_recipients = accounts
         .into_iter()
         .map(|to| (to.address, Some(to.account), to.forwarders));
-    let all = here.chain(
-        elsewhere
+    let all = local_recipients.chain(
+        remote_targets
             .into_iter()
             .map(|forward| (forward.local_address, None, forward.forwarders)),
     );
     let recipients = all.map(|(address, account, through)| Recipient {
         address,
         account,
-        through: through.iter().map(|by| by.account).collect(),
+        forwarders: through.iter().map(|by| by.account).collect(),
     });
     Ok(recipients.collect())
 }
 
 fn finding_row(finding: Finding, recipients: &[Recipient]) -> FindingRow {
     let recipients = match &finding.scope {
-        Scope::Only(places) if places.len() < recipients.len() => {
-            places.iter().map(|at| recipients[*at].address.to_string()).collect()
-        }
+        Scope::Only(indexes) if indexes.len() < recipients.len() => indexes
+            .iter()
+            .map(|index| recipients[*index].address.to_string())
+            .collect(),
         Scope::Only(_) | Scope::All => Vec::new(),
     };
     FindingRow {

@@ -30,8 +30,8 @@ async fn connections(
     State(context): State<Arc<AdminContext>>,
     _: Bytes,
 ) -> Result<Json<Vec<FloatingConnection>>, ApiError> {
-    let listed = spawn_blocking(move || floating::connections(&context.local.config.service.floating_addresses)).await;
-    listed
+    let result = spawn_blocking(move || floating::connections(&context.local.config.service.floating_addresses)).await;
+    result
         .map_err(ApiError::unavailable)?
         .map(Json)
         .map_err(ApiError::unavailable)

@@ -14,19 +14,19 @@ use super::failure::ApiError;
 pub(super) async fn recover(node: CallContext, call: RecoverGroup) -> Result<GroupRecoveryReport, ApiError> {
     let (group, local) = (GroupId(call.group), &node.local);
     let survivor = local.replicator.find_survivor(group).await?;
-    let left = GroupRecoveryReport {
+    let report = GroupRecoveryReport {
         group: group.0,
         from: local.names.qualified_shelf(survivor.place.shelf),
         written_ms: survivor.written_ms,
         lacks: survivor.is_doubtful.then(|| describe_loss(local, survivor.place.shelf)),
         given_up: survivor
-            .others
+            .other_members
             .iter()
             .map(|place| local.names.qualified_shelf(place.shelf))
             .collect(),
     };
     if !call.accept_data_loss {
-        return Ok(left);
+        return Ok(report);
     }
     // Retire the other replicas before the group continues without them. The system group retires its other replicas once it
     // resumes.
@@ -35,20 +35,20 @@ pub(super) async fn recover(node: CallContext, call: RecoverGroup) -> Result<Gro
         given_up.map_err(ApiError::unavailable)?;
     }
     local.replicator.recover_alone(&survivor).await?;
-    let (from, given_up) = (&left.from, left.given_up.join(" and "));
+    let (from, given_up) = (&report.from, report.given_up.join(" and "));
     let text = format!(
         "group {group} goes on from its replica on {from} alone, as an administrator wants; given up: {given_up}"
     );
     local
         .journal
         .record(EventKind::GroupRecovered, Subject::Group(group), text);
-    Ok(left)
+    Ok(report)
 }
 
 /// Describes what a shelf of this node has lost.
 fn describe_loss(local: &NodeContext, shelf: ShelfId) -> String {
     let handle = local.shelves.iter().find(|handle| handle.id == shelf);
-    let reason = handle.and_then(|handle| handle.snapshot().doubt);
+    let reason = handle.and_then(|handle| handle.snapshot().possible_loss);
     // After a restart the shelf is still doubtful, but the reason is no longer known.
     reason.unwrap_or_else(|| "it may lack writes that it had acknowledged".to_owned())
 }

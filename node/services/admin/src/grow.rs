@@ -11,7 +11,7 @@ use tokio::time::timeout;
 use super::failure::ApiError;
 use super::shrink::RemovalImpact;
 use super::{CallContext, inventory};
-use crate::limits::NEW_SHELF_WITHIN;
+use crate::limits::NEW_SHELF_TIMEOUT;
 
 pub(super) async fn add_node(node: CallContext, call: AddNode) -> Result<Inventory, ApiError> {
     inventory::change(&node, validated_add_command(&node, call).await?).await
@@ -47,8 +47,8 @@ async fn validated_add_command(node: &CallContext, call: AddNode) -> Result<clus
     }
     let old = inventory.node(&name).filter(|old| call.replace && old.id != id);
     if let Some(old) = old {
-        let loss = RemovalImpact::of(node, &topology, &name, |place| place.node == old.id);
-        loss.ensure_majorities()?;
+        let impact = RemovalImpact::compute(node, &topology, &name, |place| place.node == old.id);
+        impact.ensure_majorities()?;
         if !call.accept_risk && !node.local.replicator.health().dead.contains(&old.id) {
             return Err(ApiError::refused(format_args!(
                 "node {name} still runs. The safe way is to add the new machine under another name, and then to drain and remove \
@@ -76,14 +76,17 @@ async fn validated_add_command(node: &CallContext, call: AddNode) -> Result<clus
 /// Checks that two nodes can reach each other. A cluster that started on one machine may have addresses that other machines
 /// cannot reach.
 fn ensure_reachable(other: &NodeEntry, from: &NodeEndpoint) -> Result<(), ApiError> {
-    let is_local =
-        |at: &NodeEndpoint| at.host == "localhost" || at.host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
+    let is_local = |endpoint: &NodeEndpoint| {
+        endpoint.host == "localhost" || endpoint.host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
+    };
     match &other.reach {
-        Some(at) if at.node_port.is_none() || is_local(at) != is_local(from) => Err(ApiError::refused(format_args!(
-            "a node at {} and node {} at {at} cannot reach each other. Each needs its quic listener, and a host that the other \
+        Some(endpoint) if endpoint.node_port.is_none() || is_local(endpoint) != is_local(from) => {
+            Err(ApiError::refused(format_args!(
+                "a node at {} and node {} at {endpoint} cannot reach each other. Each needs its quic listener, and a host that the other \
              can reach. A node takes a new address at its next start; holdfast ca issue --node makes the certificate for it",
-            from.host, other.name
-        ))),
+                from.host, other.name
+            )))
+        }
         _ => Ok(()),
     }
 }
@@ -99,10 +102,13 @@ pub(super) async fn add_shelf(node: CallContext, call: AddShelf) -> Result<Inven
     let topology = inventory::changeable_topology(&node).await?;
     // Use the node's own cluster file, because the node reads the shelf's path from that file at its next start.
     let config = read_file(&local.config.file).await.map_err(ApiError::refused)?;
-    let configured = config
-        .node(&local.name)
-        .and_then(|own| Some((own, own.shelves.iter().find(|dir| dir.name.as_str() == name)?)));
-    let Some((own, dir)) = configured else {
+    let configured = config.node(&local.name).and_then(|node_config| {
+        Some((
+            node_config,
+            node_config.shelves.iter().find(|dir| dir.name.as_str() == name)?,
+        ))
+    });
+    let Some((node_config, dir)) = configured else {
         return Err(ApiError::refused(format_args!(
             "{} on the machine of {} has no shelf {name} for it: add it to the shelves of the node in that file first",
             config.file.display(),
@@ -110,11 +116,11 @@ pub(super) async fn add_shelf(node: CallContext, call: AddShelf) -> Result<Inven
         )));
     };
     let id = match inventory::entry(&node, &local.name)?.shelf(name) {
-        Some(known) => known.id,
+        Some(existing) => existing.id,
         None => {
             let created = local
                 .shelves
-                .create(local.machines.shelf_config(own, dir), call.accept_risk)
+                .create(local.machines.shelf_config(node_config, dir), call.accept_risk)
                 .await;
             created.map_err(|error| ApiError::refused(format_args!("{error:#}")))?
         }
@@ -125,18 +131,18 @@ pub(super) async fn add_shelf(node: CallContext, call: AddShelf) -> Result<Inven
             dir.path.display()
         )));
     }
-    let shelf = added_shelf(ShelfEntry::of(id, dir));
+    let shelf = added_shelf(ShelfEntry::from_config(id, dir));
     let inventory = inventory::change(&node, cluster_directory::AddShelf { node: local.id, shelf }).await?;
-    let not_in_use = |why: &dyn std::fmt::Display| {
-        ApiError::uncertain(format_args!("the shelf is added, and not in use yet: {why}"))
+    let not_in_use = |reason: &dyn std::fmt::Display| {
+        ApiError::uncertain(format_args!("the shelf is added, and not in use yet: {reason}"))
     };
     local.machines.save().await.map_err(|error| not_in_use(&error))?;
     let mut shelves_rx = local.shelves.subscribe();
     let is_open = shelves_rx.wait_for(|shelves_rx| shelves_rx.iter().any(|shelf| shelf.id == id));
-    timeout(NEW_SHELF_WITHIN, is_open)
+    timeout(NEW_SHELF_TIMEOUT, is_open)
         .await
         .map(drop)
         .map_err(|_| not_in_use(&"the node's log says why"))?;
-    await_first_open(&local.shelves, NEW_SHELF_WITHIN).await;
+    await_first_open(&local.shelves, NEW_SHELF_TIMEOUT).await;
     Ok(inventory)
 }

@@ -27,15 +27,15 @@ pub(super) async fn fresh_topology(node: &CallContext) -> Result<Topology, ApiEr
 
 /// Like [`fresh_topology`], but fails unless nodes and shelves can be changed.
 pub(super) async fn changeable_topology(node: &CallContext) -> Result<Topology, ApiError> {
-    let (topology, needed) = (fresh_topology(node).await?, Level::GROWTH);
-    if topology.cluster.level < needed {
+    let (topology, required_level) = (fresh_topology(node).await?, Level::GROWTH);
+    if topology.cluster.level < required_level {
         return Err(ApiError::refused(format_args!(
-            "this needs level {needed}: holdfast upgrade status says how to get there"
+            "this needs level {required_level}: holdfast upgrade status says how to get there"
         )));
     }
     if !can_change(&topology) {
         return Err(ApiError::unavailable(format_args!(
-            "the system group is still taking up level {needed}"
+            "the system group is still taking up level {required_level}"
         )));
     }
     Ok(topology)

@@ -57,12 +57,12 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use axum::{Extension, Json, Router};
 use cluster_config::admin::{Call, GetConfig, GetNode, NodeReport, NodeSettings};
-use cluster_config::limits::{CALL_BYTES_MAX, TRIED_BYTES_MAX};
+use cluster_config::limits::{CALL_BYTES_MAX, FILTER_TEST_BYTES_MAX};
 use cluster_config::tls;
 use net::accept::{Acceptor, Stream};
 use net::admission::{Admission, Ticket};
 use net::http;
-use net::limits::HANDSHAKE_WITHIN;
+use net::limits::HANDSHAKE_TIMEOUT;
 use rustls::ServerConfig;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
@@ -92,11 +92,11 @@ impl Deref for CallContext {
 
 impl CallContext {
     /// Certificates cannot be revoked. Instead, the cluster file lists the administrators to refuse.
-    fn authorize(&self, who: &Administrator) -> Result<(), ApiError> {
-        match self.local.config.refuses_admin(&who.0) {
+    fn authorize(&self, administrator: &Administrator) -> Result<(), ApiError> {
+        match self.local.config.refuses_admin(&administrator.0) {
             true => Err(ApiError::refused(format_args!(
                 "the certificate of administrator {} is no longer accepted, as the cluster file says (refused_admins)",
-                who.0
+                administrator.0
             ))),
             false => Ok(()),
         }
@@ -194,7 +194,7 @@ impl AdminApi {
             .call(backup::get)
             .call(backup::probe)
             .call(backup::create_archive)
-            .call(backup::set_place)
+            .call(backup::set_destination)
             .call(backup::run)
             .call(backup::schedule)
             .call(backup::stop)
@@ -213,10 +213,12 @@ impl AdminApi {
             .call(announcements::add)
             .call(announcements::list)
             .call(announcements::withdraw);
-        let trials = Router::new()
+        let screening_test_routes = Router::new()
             .call(filter_test::try_message)
-            .layer(DefaultBodyLimit::max(CALL_BYTES_MAX + TRIED_BYTES_MAX / 3 * 4));
-        let router = router.layer(DefaultBodyLimit::max(CALL_BYTES_MAX)).merge(trials);
+            .layer(DefaultBodyLimit::max(CALL_BYTES_MAX + FILTER_TEST_BYTES_MAX / 3 * 4));
+        let router = router
+            .layer(DefaultBodyLimit::max(CALL_BYTES_MAX))
+            .merge(screening_test_routes);
         let router = router.with_state(CallContext {
             context: context.clone(),
             caller: String::new(),
@@ -239,7 +241,7 @@ impl AdminApi {
 
     async fn connection(&self, stream: TcpStream, tls: Arc<ServerConfig>, ticket: Ticket) {
         let stream = ticket.guard(stream);
-        let stream = match timeout(HANDSHAKE_WITHIN, TlsAcceptor::from(tls).accept(stream)).await {
+        let stream = match timeout(HANDSHAKE_TIMEOUT, TlsAcceptor::from(tls).accept(stream)).await {
             Ok(Ok(stream)) => stream,
             // Port probes also end up here.
             Ok(Err(error)) => return tracing::debug!(%error, "an administrator's TLS handshake failed"),
@@ -263,7 +265,7 @@ impl AdminApi {
 /// Adds admin calls to a router.
 trait RouterExt {
     /// Registers the handler for one kind of call.
-    fn call<C, F, A>(self, answer: F) -> Self
+    fn call<C, F, A>(self, handler: F) -> Self
     where
         C: Call,
         F: Fn(CallContext, C) -> A + Clone + Send + Sync + 'static,
@@ -271,24 +273,24 @@ trait RouterExt {
 }
 
 impl RouterExt for Router<CallContext> {
-    fn call<C, F, A>(self, answer: F) -> Self
+    fn call<C, F, A>(self, handler: F) -> Self
     where
         C: Call,
         F: Fn(CallContext, C) -> A + Clone + Send + Sync + 'static,
         A: Future<Output = Result<C::Reply, ApiError>> + Send + 'static,
     {
         let handle = move |State(node): State<CallContext>,
-                           Extension(who): Extension<Administrator>,
+                           Extension(administrator): Extension<Administrator>,
                            body: axum::body::Bytes| {
-            let answer = answer.clone();
+            let handler = handler.clone();
             async move {
                 let outcome = async {
-                    node.authorize(&who)?;
+                    node.authorize(&administrator)?;
                     let call: C = from_json(&body)?;
-                    let audit = Audit::begin(&node.local.journal, &who.0, &call);
-                    let outcome = answer(
+                    let audit = Audit::begin(&node.local.journal, &administrator.0, &call);
+                    let outcome = handler(
                         CallContext {
-                            caller: who.0.clone(),
+                            caller: administrator.0.clone(),
                             ..node
                         },
                         call,
@@ -299,7 +301,7 @@ impl RouterExt for Router<CallContext> {
                     }
                     outcome
                 };
-                into_logged_response::<C>(&who, outcome.await)
+                into_logged_response::<C>(&administrator, outcome.await)
             }
         };
         self.route(C::PATH, post(handle))
@@ -313,9 +315,9 @@ fn into_logged_response<C: Call>(who: &Administrator, outcome: Result<C::Reply, 
             tracing::debug!(administrator, call, "admin call succeeded");
             Json(reply).into_response()
         }
-        Err(fail) => {
-            tracing::info!(administrator, call, error = %fail, "admin call failed");
-            fail.into_response()
+        Err(api_error) => {
+            tracing::info!(administrator, call, error = %api_error, "admin call failed");
+            api_error.into_response()
         }
     }
 }

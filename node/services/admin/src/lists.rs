@@ -4,7 +4,7 @@ use cluster_config::admin::{Effect, ListRules, ListSubscriptions, RemoveRule, Ru
 use cluster_directory::{Directory, ListSelector, Read, RemoveListRule, RuleEffect, RuleName, RuleTerms, Unavailable};
 use mail_model::{AccountId, Level};
 use node_base::clock::now_ms;
-use screening::lists::{Pattern, SetRuleError, set_rule, shown_effect};
+use screening::lists::{Pattern, SetRuleError, set_rule, to_admin_effect};
 
 use super::CallContext;
 use super::accounts::find;
@@ -45,7 +45,7 @@ pub(super) async fn remove(node: CallContext, call: RemoveRule) -> Result<String
     let pattern = call
         .pattern
         .parse()
-        .map_or(call.pattern, |read: Pattern| read.to_string());
+        .map_or(call.pattern, |parsed: Pattern| parsed.to_string());
     let name = RuleName {
         owner,
         pattern: pattern.clone(),
@@ -55,14 +55,14 @@ pub(super) async fn remove(node: CallContext, call: RemoveRule) -> Result<String
 }
 
 pub(super) async fn rules(node: CallContext, call: ListRules) -> Result<Vec<RuleRow>, ApiError> {
-    let which = match call {
-        ListRules::OfSite => ListSelector::Of(owner(&node, None).await?),
-        ListRules::OfAccount(address) => ListSelector::Of(owner(&node, Some(&address)).await?),
+    let selector = match call {
+        ListRules::OfSite => ListSelector::Owner(owner(&node, None).await?),
+        ListRules::OfAccount(address) => ListSelector::Owner(owner(&node, Some(&address)).await?),
         ListRules::All => ensure_level(&node, Level::SCREENING)
             .await
             .map(|()| ListSelector::All)?,
     };
-    Ok(rule_rows(&node.directory, which, Read::Fresh).await?)
+    Ok(rule_rows(&node.directory, selector, Read::Fresh).await?)
 }
 
 pub(super) async fn subscriptions(node: CallContext, _: ListSubscriptions) -> Result<Vec<SubscriptionRow>, ApiError> {
@@ -79,8 +79,8 @@ async fn owner(node: &CallContext, account: Option<&str>) -> Result<Option<Accou
 }
 
 /// Returns the rules of the selected lists, except the rules of removed accounts. Needs [`Level::SCREENING`].
-pub async fn rule_rows(directory: &Directory, which: ListSelector, read: Read) -> Result<Vec<RuleRow>, Unavailable> {
-    let (all, now_ms) = (directory.list_rules(which, read).await?.rules, now_ms());
+pub async fn rule_rows(directory: &Directory, selector: ListSelector, read: Read) -> Result<Vec<RuleRow>, Unavailable> {
+    let (all, now_ms) = (directory.list_rules(selector, read).await?.rules, now_ms());
     let mut rows = Vec::new();
     for list in all.chunk_by(|(one, _), (other, _)| one.owner == other.owner) {
         let account = match list[0].0.owner {
@@ -93,7 +93,7 @@ pub async fn rule_rows(directory: &Directory, which: ListSelector, read: Read) -
         rows.extend(list.iter().cloned().map(|(name, rule)| RuleRow {
             account: account.clone(),
             pattern: name.pattern,
-            effect: shown_effect(rule.terms.effect),
+            effect: to_admin_effect(rule.terms.effect),
             comment: rule.terms.comment,
             author: rule.terms.author,
             made_ms: rule.created_ms,

@@ -11,7 +11,7 @@ use super::failure::ApiError;
 use super::level::ensure_level;
 
 pub(super) async fn forward(node: CallContext, call: SetForwarding) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::MAIL_OUT).await?;
+    ensure_level(&node, Level::OUTBOUND_MAIL).await?;
     let (account, _) = find(&node, &call.address).await?;
     let command = cluster_directory::SetForwarding {
         account,
@@ -24,7 +24,7 @@ pub(super) async fn forward(node: CallContext, call: SetForwarding) -> Result<Do
 }
 
 pub(super) async fn set_allowance(node: CallContext, call: SetAllowance) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::MAIL_OUT).await?;
+    ensure_level(&node, Level::OUTBOUND_MAIL).await?;
     let (account, _) = find(&node, &call.address).await?;
     let allowance = call
         .allowance
@@ -38,21 +38,21 @@ pub(super) async fn set_allowance(node: CallContext, call: SetAllowance) -> Resu
 pub(super) async fn list(node: CallContext, _: ListOutboundSettings) -> Result<Vec<OutboundSettingsRow>, ApiError> {
     let directory = &node.directory;
     let (mut rows, mut after) = (Vec::new(), None);
-    let mut more = directory.level(Read::Fresh).await? >= Level::MAIL_OUT;
+    let mut more = directory.level(Read::Fresh).await? >= Level::OUTBOUND_MAIL;
     while more {
         let page = directory.outbound_settings_page(after, Read::Fresh).await?;
-        more = page.more;
-        for (id, outward) in page.rows {
+        more = page.has_more;
+        for (id, settings) in page.rows {
             after = Some(id);
             let mut forwarded_to = Vec::new();
-            for target in &outward.forwarded_to {
+            for target in &settings.forwarded_to {
                 forwarded_to.push(format_target(&node, target).await?);
             }
-            let allowance = outward.allowance;
+            let allowance = settings.allowance;
             rows.push(OutboundSettingsRow {
                 address: format_target(&node, &cluster_directory::Target::Account(id)).await?,
                 forwarded_to,
-                keeps_copy: outward.keeps_copy,
+                keeps_copy: settings.keeps_copy,
                 allowance: allowance
                     .map(|cluster_directory::Allowance { per_hour, per_day }| Allowance { per_hour, per_day }),
             });

@@ -16,7 +16,7 @@ pub(super) async fn list(node: CallContext, call: ListAppPasswords) -> Result<Ve
     let row = |app: AppPassword| AppPasswordRow {
         name: app.name,
         made_ms: app.created_ms,
-        used_ms: app.used_ms,
+        used_ms: app.last_used_ms,
     };
     Ok(account.app_passwords.into_iter().map(row).collect())
 }
@@ -41,9 +41,9 @@ pub(super) async fn revoke(node: CallContext, call: RevokeAppPasswords) -> Resul
 
 pub(super) async fn without_scram(node: CallContext, call: ListWithoutScram) -> Result<WithoutScramPage, ApiError> {
     ensure_level(&node, Level::APP_PASSWORDS).await?;
-    let (found, next) = auth::without_scram(&node.directory, call.after.map(AccountId), Read::Fresh).await?;
+    let (accounts, next) = auth::without_scram(&node.directory, call.after.map(AccountId), Read::Fresh).await?;
     Ok(WithoutScramPage {
-        rows: found.iter().map(row).collect(),
+        rows: accounts.iter().map(row).collect(),
         next: next.map(|account| account.0),
     })
 }

@@ -34,7 +34,7 @@ pub(super) async fn control_rebalance(node: CallContext, call: ControlRebalance)
         ControlRebalance::Resume => RebalanceCommand::Resume,
         ControlRebalance::Stop => RebalanceCommand::Stop,
     };
-    node.directory.change(SteerRebalance { steer }).await?;
+    node.directory.change(SteerRebalance { command: steer }).await?;
     // Any other kind of failure would imply that nothing changed.
     get(node, GetPlan {}).await.map_err(ApiError::uncertain)
 }
@@ -45,24 +45,24 @@ async fn topology(node: &CallContext) -> Result<Topology, ApiError> {
 }
 
 fn report(local: &NodeContext, topology: &Topology) -> PlanReport {
-    let (names, spots) = (&local.names, local.machines.current().shelf_sites());
+    let (names, sites) = (&local.names, local.machines.current().shelf_sites());
     let health = local.replicator.health();
-    let situation = PlannerInput {
-        sites: &spots,
+    let planner_input = PlannerInput {
+        sites: &sites,
         groups: &by_group(&topology.assignments()),
-        shelves: health.conditions(&spots, |shelf| topology.drain(shelf)),
+        shelves: health.conditions(&sites, |shelf| topology.drain(shelf)),
     };
-    let filled = local.nearly_full_shelves.borrow().clone();
-    let forecast = situation.forecast(&filled, now_ms());
-    let shelves = spots.iter().map(|spot| {
-        let (replicas, planned) = forecast.loads[&spot.shelf];
-        let was_full = filled.contains(&spot.shelf).then_some("was too full lately");
+    let nearly_full = local.nearly_full_shelves.borrow().clone();
+    let forecast = planner_input.forecast(&nearly_full, now_ms());
+    let shelves = sites.iter().map(|site| {
+        let (replicas, planned) = forecast.loads[&site.shelf];
+        let was_full = nearly_full.contains(&site.shelf).then_some("was too full lately");
         ShareRow {
-            shelf: names.qualified_shelf(spot.shelf),
-            weight: spot.weight,
+            shelf: names.qualified_shelf(site.shelf),
+            weight: site.weight,
             replicas,
             planned,
-            closed: unavailable_reason(&situation.shelves[&spot.shelf])
+            closed: unavailable_reason(&planner_input.shelves[&site.shelf])
                 .or(was_full)
                 .map(str::to_owned),
         }
@@ -72,7 +72,7 @@ fn report(local: &NodeContext, topology: &Topology) -> PlanReport {
         shelf: names.qualified_shelf(row.place.shelf),
     });
     let mut report = PlanReport {
-        waits: forecast.wait.map(|wait| wait_text(names, wait)),
+        waits: forecast.blocker.map(|wait| wait_text(names, wait)),
         moves: move_rows(names, &forecast),
         stuck: stuck.collect(),
         shelves: shelves.collect(),
@@ -87,27 +87,27 @@ fn with_progress(report: PlanReport, rebalance: Rebalance, now_ms: u64) -> PlanR
     let running_ms = rebalance.running_ms(now_ms);
     let ms_per_move = running_ms.checked_div(moved).filter(|ms| *ms > 0);
     let is_progressing = state == RebalanceState::Running && report.waits.is_none();
-    let left_ms = ms_per_move.map(|ms| ms.saturating_mul(report.moves.len() as u64));
+    let remaining_ms = ms_per_move.map(|ms| ms.saturating_mul(report.moves.len() as u64));
     PlanReport {
         state,
         pace,
         moved,
         running_s: running_ms / 1_000,
         moves_per_hour: ms_per_move.map(|ms| 3_600_000.0 / ms as f64),
-        left_s: left_ms.filter(|_| is_progressing).map(|ms| ms.div_ceil(1_000)),
+        left_s: remaining_ms.filter(|_| is_progressing).map(|ms| ms.div_ceil(1_000)),
         ..report
     }
 }
 
 fn move_rows(names: &Names, forecast: &Forecast) -> Vec<MoveRow> {
-    let under_way = forecast.in_progress.iter().map(|found| MoveRow {
-        group: found.group.0,
-        from: found.from.map(|from| names.qualified_shelf(from.shelf)),
-        to: names.qualified_shelf(found.to.shelf),
+    let under_way = forecast.in_progress.iter().map(|shelf_move| MoveRow {
+        group: shelf_move.group.0,
+        from: shelf_move.from.map(|from| names.qualified_shelf(from.shelf)),
+        to: names.qualified_shelf(shelf_move.to.shelf),
         under_way: true,
         reason: None,
     });
-    let reason = |why| match why {
+    let reason = |move_reason| match move_reason {
         MoveReason::Lost => "lost",
         MoveReason::Crowded => "safety",
         MoveReason::Drained => "drain",
@@ -115,12 +115,12 @@ fn move_rows(names: &Names, forecast: &Forecast) -> Vec<MoveRow> {
         MoveReason::Filling => "room",
         MoveReason::Spread => "balance",
     };
-    let planned = forecast.moves.iter().map(|found| MoveRow {
-        group: found.from.group.0,
-        from: Some(names.qualified_shelf(found.from.place.shelf)),
-        to: names.qualified_shelf(found.to),
+    let planned = forecast.moves.iter().map(|shelf_move| MoveRow {
+        group: shelf_move.from.group.0,
+        from: Some(names.qualified_shelf(shelf_move.from.place.shelf)),
+        to: names.qualified_shelf(shelf_move.to),
         under_way: false,
-        reason: Some(reason(found.reason).to_owned()),
+        reason: Some(reason(shelf_move.reason).to_owned()),
     });
     under_way.chain(planned).collect()
 }
@@ -133,8 +133,8 @@ fn wait_text(names: &Names, wait: BalanceBlocker) -> String {
         BalanceBlocker::FailedMove(shelf) => format!("a move to {} has just failed", names.qualified_shelf(shelf)),
         BalanceBlocker::Losses => "many shelves were lost within ten minutes".to_owned(),
         BalanceBlocker::Probation(shelf) => {
-            let place = names.qualified_shelf(shelf);
-            format!("{place} is new or had a fault recently; holdfast shelf trust {place} ends its probation")
+            let shelf_name = names.qualified_shelf(shelf);
+            format!("{shelf_name} is new or had a fault recently; holdfast shelf trust {shelf_name} ends its probation")
         }
     }
 }

@@ -21,7 +21,7 @@ pub(super) async fn get(node: CallContext, _: GetPolicy) -> Result<PolicyRow, Ap
         None => None,
     };
     let level = node.directory.level(Read::Fresh).await?;
-    let retention = (level >= Level::FORWARDING).then(|| Retention::of(&policy));
+    let retention = (level >= Level::FORWARDING).then(|| Retention::from_policy(&policy));
     Ok(PolicyRow {
         undelete_days: (level >= Level::UNDELETE).then(|| undelete_days(&policy)),
         undeliverable_days: retention.map(|retention| retention.days),

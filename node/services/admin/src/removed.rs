@@ -14,10 +14,10 @@ pub(super) async fn list(node: CallContext, call: ListRemoved) -> Result<Page<Re
     let after = call.after.map(AccountId);
     let page = node.directory.removed_accounts(after, Read::Fresh).await?;
     let retention = node.local.config.limits.removed_mail_retention();
-    let kept_ms = u64::try_from(retention.as_millis()).unwrap_or(u64::MAX);
+    let retention_ms = u64::try_from(retention.as_millis()).unwrap_or(u64::MAX);
     let row = |removed: &RemovedSummary| {
         let record = &removed.record;
-        let kept_until_ms = record.removed_ms.saturating_add(kept_ms);
+        let kept_until_ms = record.removed_ms.saturating_add(retention_ms);
         RemovedRow {
             account: removed.account.0,
             addresses: record.addresses().map(ToString::to_string).collect(),
@@ -27,7 +27,7 @@ pub(super) async fn list(node: CallContext, call: ListRemoved) -> Result<Page<Re
     };
     Ok(Page {
         rows: page.rows.iter().map(row).collect(),
-        more: page.more,
+        more: page.has_more,
     })
 }
 
@@ -66,8 +66,8 @@ pub(super) async fn erase(node: CallContext, call: EraseAccount) -> Result<Done,
 }
 
 async fn find(node: &CallContext, account: AccountId) -> Result<RemovedSummary, ApiError> {
-    let before = account.0.checked_sub(1).map(AccountId);
-    let page = node.directory.removed_accounts(before, Read::Fresh).await?;
+    let previous_id = account.0.checked_sub(1).map(AccountId);
+    let page = node.directory.removed_accounts(previous_id, Read::Fresh).await?;
     let found = page.rows.into_iter().find(|removed| removed.account == account);
     found.ok_or_else(|| ApiError::refused(format_args!("account {account} is not removed, or is erased")))
 }

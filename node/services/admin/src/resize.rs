@@ -3,7 +3,7 @@
 use cluster_config::admin::{ResizeGroups, SeatGoalRow};
 use cluster_directory::{ChangeError, Rejection, SetSeats};
 use mail_model::GroupId;
-use membership::limits::PLACEMENT_EVERY;
+use membership::limits::PLACEMENT_INTERVAL;
 use placement::{SeatGoal, voter_count};
 use tokio::time::timeout;
 
@@ -13,8 +13,8 @@ use super::{CallContext, inventory};
 pub(super) async fn resize(node: CallContext, call: ResizeGroups) -> Result<SeatGoalRow, ApiError> {
     let directory = &node.directory;
     let topology = inventory::changeable_topology(&node).await?;
-    let (requested, before) = (call.goal, topology.seats.goal);
-    let voters = before
+    let (requested, current_goal) = (call.goal, topology.seats.goal);
+    let voters = current_goal
         .directory
         .unwrap_or_else(|| voter_count(&topology.assignments(), GroupId::SYSTEM));
     let goal = SeatGoal {
@@ -29,9 +29,9 @@ pub(super) async fn resize(node: CallContext, call: ResizeGroups) -> Result<Seat
     match directory.change(SetSeats { goal, accept_risk }).await {
         Ok(_) => {
             // The next `holdfast status` should show the new goal.
-            let (goal, mut topology_rx) = (goal.or(before), node.local.directory_view.subscribe());
+            let (goal, mut topology_rx) = (goal.or(current_goal), node.local.directory_view.subscribe());
             let _ = timeout(
-                2 * PLACEMENT_EVERY,
+                2 * PLACEMENT_INTERVAL,
                 topology_rx.wait_for(|topology_rx| topology_rx.seats.goal == goal.or(topology_rx.seats.goal)),
             )
             .await;

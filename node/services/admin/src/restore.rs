@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use backup::{Job, LiveArchive};
-use backup_archive::place::{Address, Credential, connect};
+use backup_archive::destination::{Address, Credential, connect};
 use backup_archive::{Archive, ArchiveError, Reader};
 use cluster_config::admin::{GetLabel, GetRestore, LabelRow, RestoreReport, StartRestore};
 use cluster_config::limits::RESTORED_DAYS_MAX;
@@ -40,16 +40,22 @@ pub(super) async fn start(node: CallContext, call: StartRestore) -> Result<u64, 
         |text: &String| MailboxName::new(text).map_err(|error| ApiError::refused(format_args!("{text:?}: {error}")));
     let addresses = |texts: &Vec<String>| texts.iter().map(|text| address(text)).collect::<Result<_, _>>();
     let key = call.key_password.0.parse().map_err(ApiError::refused)?;
-    let (seen, place) = (super::backup::current_state(&node).await?, Some(&call.archive.place));
-    let is_own_archive = seen.state.backup.place.as_ref().map(|own| &own.address) == place;
+    let (snapshot, destination) = (super::backup::current_state(&node).await?, Some(&call.archive.place));
+    let is_own_archive = snapshot
+        .state
+        .backup
+        .destination
+        .as_ref()
+        .map(|configured| &configured.address)
+        == destination;
     let job = Job {
         stalled: if is_own_archive {
-            seen.stalled_groups()
+            snapshot.stalled_groups()
         } else {
             BTreeMap::new()
         },
         live: is_own_archive.then(|| LiveArchive {
-            state: seen.state.clone(),
+            state: snapshot.state.clone(),
             replicator: node.local.replicator.clone(),
         }),
         accounts: order.accounts.as_ref().map(addresses).transpose()?,
@@ -63,7 +69,7 @@ pub(super) async fn start(node: CallContext, call: StartRestore) -> Result<u64, 
         reader: Reader::new(open(&node, &call.archive).await?, key).map_err(ApiError::refused)?,
         directory: node.directory.clone(),
         store: node.store.clone(),
-        order,
+        spec: order,
     };
     let started = node.restores.start(job);
     started.ok_or_else(|| ApiError::unavailable("too many restores are queued on this node"))
@@ -77,28 +83,28 @@ pub(super) async fn report(node: CallContext, call: GetRestore) -> Result<Restor
 /// Opens the archive. Another node may be able to reach a backup destination that this node cannot.
 async fn open(node: &CallContext, call: &GetLabel) -> Result<Archive, ApiError> {
     ensure_level(node, Level::BACKUP).await?;
-    let place: Address = call.place.parse().map_err(ApiError::refused)?;
-    let credential = match (&call.place_password, &place) {
+    let destination: Address = call.place.parse().map_err(ApiError::refused)?;
+    let credential = match (&call.place_password, &destination) {
         (Some(text), _) => {
             serde_json::from_str(&text.0).map_err(|_| ApiError::refused("the credential cannot be read"))?
         }
         (None, Address::Dir(_)) => Credential::default(),
         (None, _) => {
-            let configured = backup::configured(&node.local, &node.directory).await;
+            let configured = backup::configured_destination(&node.local, &node.directory).await;
             let configured = configured
                 .map_err(ApiError::unavailable)?
-                .filter(|(own, _)| *own == place);
-            let none = || {
+                .filter(|(configured_address, _)| *configured_address == destination);
+            let not_configured = || {
                 ApiError::refused(format_args!(
-                    "the cluster does not write to {place}: give the options of the place"
+                    "the cluster does not write to {destination}: give the options of the place"
                 ))
             };
-            configured.ok_or_else(none)?.1
+            configured.ok_or_else(not_configured)?.1
         }
     };
-    let opened = Archive::open(connect(&place, &credential).map_err(ApiError::refused)?).await;
+    let opened = Archive::open(connect(&destination, &credential).map_err(ApiError::refused)?).await;
     opened.map_err(|error| {
-        let text = format!("node {} failed to open {place}: {error}", node.local.name);
+        let text = format!("node {} failed to open {destination}: {error}", node.local.name);
         match error {
             ArchiveError::Place(_) | ArchiveError::NoArchive => ApiError::unavailable(text),
             _ => ApiError::refused(text),

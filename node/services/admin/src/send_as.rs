@@ -44,8 +44,8 @@ pub(super) async fn set(node: CallContext, call: SetSendAs) -> Result<Done, ApiE
 
 pub(super) async fn list(node: CallContext, _: ListSendAs) -> Result<Vec<SendAsRow>, ApiError> {
     let mut rows = Vec::new();
-    for (_, address, sending) in senders(&node).await? {
-        rows.extend(sending.rights.iter().map(|right| SendAsRow {
+    for (_, address, state) in senders(&node).await? {
+        rows.extend(state.rights.iter().map(|right| SendAsRow {
             address: address.clone(),
             from: right.to_string(),
         }));
@@ -57,8 +57,8 @@ pub(super) async fn missing(node: CallContext, _: ListForeignFrom) -> Result<Vec
     let directory = &node.directory;
     let policy = directory.policy(Read::Fresh).await?;
     let mut rows = Vec::new();
-    for (account, address, sending) in senders(&node).await? {
-        for note in sending.foreign {
+    for (account, address, state) in senders(&node).await? {
+        for note in state.foreign_froms {
             let has_right = match Address::new(&note.from) {
                 Ok(from) => directory.may_send_as(account, &from).await?,
                 Err(_) => false,
@@ -80,17 +80,17 @@ pub(super) async fn missing(node: CallContext, _: ListForeignFrom) -> Result<Vec
 async fn senders(node: &CallContext) -> Result<Vec<(AccountId, String, SendAsState)>, ApiError> {
     ensure_level(node, Level::ACCOUNT_RULES).await?;
     let directory = &node.directory;
-    let (mut all, mut after) = (Vec::new(), None);
+    let (mut accounts, mut after) = (Vec::new(), None);
     loop {
         let page = directory.send_as_states(after, Read::Fresh).await?;
-        for (id, sending) in page.rows {
+        for (id, state) in page.rows {
             after = Some(id);
             if let Some(account) = directory.account(id, Read::Fresh).await? {
-                all.extend(account.primary().map(|address| (id, address.to_string(), sending)));
+                accounts.extend(account.primary().map(|address| (id, address.to_string(), state)));
             }
         }
-        if !page.more {
-            return Ok(all);
+        if !page.has_more {
+            return Ok(accounts);
         }
     }
 }

@@ -20,7 +20,7 @@ pub(super) async fn get(node: CallContext, call: GetShelf) -> Result<ShelfReport
     let mut explanation = explain(&snapshot, Instant::now());
     let replicas = node.local.replicas_on(shelf.id);
     if shelf.is_drained() {
-        explanation.next = match replicas.len() {
+        explanation.next_step = match replicas.len() {
             0 => "It is drained, and empty: its disk may be taken out. The node has it open still: use umount -l, or stop the \
                   node first."
                 .to_owned(),
@@ -31,8 +31,8 @@ pub(super) async fn get(node: CallContext, call: GetShelf) -> Result<ShelfReport
         node: node.local.name.clone(),
         row: node.local.shelf_row(&shelf),
         since_ms: snapshot.since_ms,
-        means: explanation.means,
-        next: explanation.next,
+        means: explanation.meaning,
+        next: explanation.next_step,
         advice: explanation.advice,
         evidence: shelf.evidence(),
         replicas,
@@ -57,7 +57,7 @@ pub(super) async fn replace(node: CallContext, call: ReplaceShelf) -> Result<Don
         // Retiring the shelf is the first change, and the last step that may refuse.
         retire_shelf(directory, shelf.id).await?;
     }
-    let rest = async {
+    let remaining_steps = async {
         // The shelf may have been drained so that its disk could be removed.
         let (shelf, drained, accept_risk) = (shelf.id, false, false);
         directory
@@ -72,7 +72,7 @@ pub(super) async fn replace(node: CallContext, call: ReplaceShelf) -> Result<Don
             None => Ok(()),
         }
     };
-    rest.await.map_err(|error| {
+    remaining_steps.await.map_err(|error| {
         ApiError::uncertain(format_args!(
             "the replicas of the old shelf are abandoned, but the new one is not created yet: {error:#}"
         ))

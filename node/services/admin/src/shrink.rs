@@ -19,29 +19,30 @@ pub(super) async fn remove_node(node: CallContext, call: RemoveNode) -> Result<R
         None if node.local.machines.current().removed_node(&call.node).is_some() => return Ok(already_removed(&node)),
         None => inventory::entry(&node, &call.node)?.id,
     };
-    let loss = RemovalImpact::of(&node, &topology, &call.node, |place| place.node == id);
+    let impact = RemovalImpact::compute(&node, &topology, &call.node, |place| place.node == id);
     // A stolen key may be worse than an outage, so a refused node may be removed even at the cost of a majority.
     if !(call.refuse && call.accept_risk) {
-        loss.ensure_majorities()?;
+        impact.ensure_majorities()?;
     }
     // The groups already run without an unresponsive node.
     let give_up = call.accept_risk || call.refuse && node.local.replicator.health().dead.contains(&id);
     if !give_up {
-        loss.ensure_no_replicas(&match call.refuse {
+        impact.ensure_no_replicas(&match call.refuse {
             // During a drain, the compromised node would stay in the cluster.
             true => "To lock it out at once, add".to_owned(),
             false => drain_first_advice("node", &call.node),
         })?;
     }
-    loss.apply(
-        &node,
-        cluster_directory::RemoveNode {
-            node: id,
-            give_up,
-            is_refused: call.refuse,
-        },
-    )
-    .await
+    impact
+        .apply(
+            &node,
+            cluster_directory::RemoveNode {
+                node: id,
+                give_up,
+                is_refused: call.refuse,
+            },
+        )
+        .await
 }
 
 pub(super) async fn remove_shelf(node: CallContext, call: RemoveShelf) -> Result<Removal, ApiError> {
@@ -63,15 +64,16 @@ pub(super) async fn remove_shelf(node: CallContext, call: RemoveShelf) -> Result
     if entry.shelves.len() == 1 {
         return Err(ApiError::refused(Rejection::NoShelfLeft { name: entry.name }));
     }
-    let (loss, give_up) = (
-        RemovalImpact::of(&node, &topology, &name, |place| place.shelf == shelf),
+    let (impact, give_up) = (
+        RemovalImpact::compute(&node, &topology, &name, |place| place.shelf == shelf),
         call.accept_risk,
     );
-    loss.ensure_majorities()?;
+    impact.ensure_majorities()?;
     if !give_up {
-        loss.ensure_no_replicas(&drain_first_advice("shelf", &name))?;
+        impact.ensure_no_replicas(&drain_first_advice("shelf", &name))?;
     }
-    loss.apply(&node, cluster_directory::RemoveShelf { shelf, give_up })
+    impact
+        .apply(&node, cluster_directory::RemoveShelf { shelf, give_up })
         .await
 }
 
@@ -91,13 +93,13 @@ fn already_removed(node: &CallContext) -> Removal {
 pub(super) struct RemovalImpact<'a> {
     name: &'a str,
     /// The groups that have a voter on the removed node or shelf.
-    weakened: BTreeSet<u32>,
+    weakened_groups: BTreeSet<u32>,
     /// The weakened groups that would lose their quorum.
-    stopped: BTreeSet<u32>,
+    stopped_groups: BTreeSet<u32>,
 }
 
 impl<'a> RemovalImpact<'a> {
-    pub(super) fn of(
+    pub(super) fn compute(
         node: &CallContext,
         topology: &Topology,
         name: &'a str,
@@ -123,32 +125,32 @@ impl<'a> RemovalImpact<'a> {
         }
         Self {
             name,
-            weakened,
-            stopped,
+            weakened_groups: weakened,
+            stopped_groups: stopped,
         }
     }
 
     pub(super) fn ensure_majorities(&self) -> Result<(), ApiError> {
-        if self.stopped.is_empty() {
+        if self.stopped_groups.is_empty() {
             return Ok(());
         }
         Err(ApiError::refused(format_args!(
             "without {name}, {} would have no majority that runs, and mail could be lost. Nothing was changed. Drain {name} first, \
              or bring back what is down: holdfast status shows it",
-            group_list(self.stopped.iter().copied()),
+            group_list(self.stopped_groups.iter().copied()),
             name = self.name
         )))
     }
 
     /// Fails if the node or shelf still holds replicas. `advice` is the text that precedes `--accept-risk` in the error.
     fn ensure_no_replicas(&self, advice: &str) -> Result<(), ApiError> {
-        if self.weakened.is_empty() {
+        if self.weakened_groups.is_empty() {
             return Ok(());
         }
         Err(ApiError::refused(format_args!(
             "{name} still holds replicas of {}. Nothing was changed. {advice} --accept-risk: the cluster then survives less \
              until it has made new replicas",
-            group_list(self.weakened.iter().copied()),
+            group_list(self.weakened_groups.iter().copied()),
             name = self.name
         )))
     }
@@ -156,7 +158,7 @@ impl<'a> RemovalImpact<'a> {
     async fn apply(self, node: &CallContext, command: impl Into<DirectoryCommand>) -> Result<Removal, ApiError> {
         Ok(Removal {
             inventory: inventory::change(node, command).await?,
-            weakened: self.weakened.into_iter().collect(),
+            weakened: self.weakened_groups.into_iter().collect(),
         })
     }
 }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_config::admin::{Trace, TraceReply, TraceRow};
 use cluster_directory::Read;
-use delivery::log::limits::NAMES_WITHIN;
+use delivery::log::limits::NAME_LOOKUP_TIMEOUT;
 use delivery::log::{DeliveryRecord, LoggedOutcome, Query};
 use futures::future::join_all;
 use mail_model::{AccountId, MailboxId};
@@ -25,17 +25,22 @@ pub(super) async fn trace(node: CallContext, call: Trace) -> Result<TraceReply, 
         Some(address) => with_lookup_timeout(node.directory.account_of(&address, Read::Local)).await,
         None => Some(None),
     };
-    let found = node
+    let search_result = node
         .delivery
         .delivery_log
         .search(query.or_account(account.flatten()))
         .await;
-    let found = found.map_err(|error| ApiError::unavailable(format_args!("read the delivery log: {error}")))?;
-    let names = names(&node, &found.records).await;
+    let search_result =
+        search_result.map_err(|error| ApiError::unavailable(format_args!("read the delivery log: {error}")))?;
+    let names = names(&node, &search_result.records).await;
     Ok(TraceReply {
-        records: found.records.into_iter().map(|record| row(record, &names)).collect(),
+        records: search_result
+            .records
+            .into_iter()
+            .map(|record| row(record, &names))
+            .collect(),
         // If the directory did not answer, mail delivered through aliases is missing.
-        is_whole: found.is_complete && account.is_some(),
+        is_whole: search_result.is_complete && account.is_some(),
     })
 }
 
@@ -45,29 +50,29 @@ type MailboxKey = (u64, Option<u64>);
 type Names = BTreeMap<MailboxKey, (Option<String>, Option<String>)>;
 
 async fn names(node: &CallContext, records: &[DeliveryRecord]) -> Names {
-    let places = records.iter().filter_map(|record| match record.outcome {
+    let mailbox_keys = records.iter().filter_map(|record| match record.outcome {
         LoggedOutcome::Accepted { account, mailbox, .. } => Some((account, mailbox)),
         _ => None,
     });
-    let named = places
+    let lookups = mailbox_keys
         .collect::<BTreeSet<MailboxKey>>()
         .into_iter()
-        .map(|place| async move {
-            let id = AccountId(place.0);
+        .map(|key| async move {
+            let id = AccountId(key.0);
             let account = with_lookup_timeout(node.directory.account(id, Read::Local)).await??;
             let handle = node.store.account(id, account.group);
-            let mailbox = match place.1 {
+            let mailbox = match key.1 {
                 Some(mailbox) => with_lookup_timeout(handle.mailbox(MailboxId(mailbox), Freshness::Seen)).await,
                 None => None,
             };
             let address = account.primary().map(ToString::to_string);
-            Some((place, (address, mailbox.map(|mailbox| mailbox.info.name))))
+            Some((key, (address, mailbox.map(|mailbox| mailbox.info.name))))
         });
-    join_all(named).await.into_iter().flatten().collect()
+    join_all(lookups).await.into_iter().flatten().collect()
 }
 
 async fn with_lookup_timeout<T, E>(lookup: impl Future<Output = Result<T, E>>) -> Option<T> {
-    timeout(NAMES_WITHIN, lookup).await.ok()?.ok()
+    timeout(NAME_LOOKUP_TIMEOUT, lookup).await.ok()?.ok()
 }
 
 fn row(record: DeliveryRecord, names: &Names) -> TraceRow {
@@ -129,10 +134,10 @@ fn describe_outcome(outcome: &LoggedOutcome, names: &Names) -> (&'static str, St
             remote,
             ..
         } => {
-            let at = remote.as_ref().map(|remote| format!(" at {remote}"));
+            let remote_suffix = remote.as_ref().map(|remote| format!(" at {remote}"));
             (
                 result.name(),
-                format!("attempt {attempt}{}: {text}", at.unwrap_or_default()),
+                format!("attempt {attempt}{}: {text}", remote_suffix.unwrap_or_default()),
             )
         }
         LoggedOutcome::Refused { code, enhanced, text } => ("refused", reply(*code, enhanced.as_deref(), text)),

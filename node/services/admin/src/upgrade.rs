@@ -23,7 +23,7 @@ pub(super) async fn get(node: CallContext, _: GetUpgrade) -> Result<UpgradeRepor
     let nodes = topology.nodes.into_iter().map(|info| NodeVersionRow {
         node: info.record.name,
         knows: info.record.supported_level.map(|level| level.0),
-        program: info.record.program,
+        program: info.record.release,
     });
     let groups = topology.groups.into_iter().map(|info| GroupLevelRow {
         group: info.id.0,
@@ -33,7 +33,7 @@ pub(super) async fn get(node: CallContext, _: GetUpgrade) -> Result<UpgradeRepor
         allowed: allowed.into(),
         nodes: nodes.collect(),
         groups: groups.collect(),
-        next: next.and_then(NextLevelRow::of),
+        next: next.and_then(NextLevelRow::for_level),
     })
 }
 

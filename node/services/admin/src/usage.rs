@@ -30,8 +30,8 @@ pub(super) async fn get(node: CallContext, call: GetUsage) -> Result<Vec<(u64, U
             used_bytes: quota.used_bytes,
             messages: quota.messages,
             limit_bytes: quota.quota_bytes,
-            deleted_bytes: deleted.map(|kept| kept.bytes),
-            deleted_messages: deleted.map(|kept| kept.messages),
+            deleted_bytes: deleted.map(|amount| amount.bytes),
+            deleted_messages: deleted.map(|amount| amount.messages),
         };
         (account.0, row)
     });

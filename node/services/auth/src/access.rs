@@ -18,6 +18,7 @@ use std::net::IpAddr;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use async_trait::async_trait;
 use cluster_directory::{AccessFeed, AccessUpdate, Account, AccountState, Directory, Read};
 use futures::StreamExt;
 use mail_model::AccountId;
@@ -28,7 +29,7 @@ use tokio_util::sync::CancellationToken;
 
 use self::holders::Holder;
 use super::authenticator::{LoggedIn, has_credential};
-use super::limits::{ACCESS_CHECKS_MAX, ACCESS_RETRY};
+use super::limits::{ACCESS_CHECK_RETRY_DELAY, ACCESS_CHECKS_MAX};
 
 /// The passes of a node. Cheap to clone.
 #[derive(Clone)]
@@ -47,7 +48,7 @@ struct Shared {
 #[derive(Default)]
 struct Registry {
     passes: BTreeMap<(AccountId, u64), PassRecord>,
-    next: u64,
+    next_number: u64,
     /// Accounts with a pending check, and the kind of read that it needs.
     pending_checks: BTreeMap<AccountId, Read>,
 }
@@ -68,6 +69,7 @@ pub struct Pass {
     revoked: CancellationToken,
 }
 
+#[async_trait]
 impl Worker for Access {
     const NAME: &'static str = "access";
 
@@ -76,7 +78,7 @@ impl Worker for Access {
         let mut feed = self.shared.directory.subscribe_access();
         // After a panic, updates may have been missed.
         self.shared.registry().schedule_checks(AccessUpdate::RecheckAll);
-        while self.wait(&mut feed).await {
+        while self.wait_for_check(&mut feed).await {
             self.run_pending_checks().await;
         }
     }
@@ -98,7 +100,7 @@ impl Access {
     /// Issues a pass to a session of `user`.
     #[must_use]
     pub fn admit(&self, user: &LoggedIn, protocol: &'static str, peer: IpAddr) -> Pass {
-        let end = CancellationToken::new();
+        let revocation = CancellationToken::new();
         let record = PassRecord {
             holder: Holder {
                 address: user.address.clone(),
@@ -108,11 +110,11 @@ impl Access {
             },
             credential_version: user.credential_version,
             app_password: user.app_password,
-            revoked: end.clone(),
+            revoked: revocation.clone(),
         };
         let mut registry = self.shared.registry();
-        let number = registry.next;
-        registry.next += 1;
+        let number = registry.next_number;
+        registry.next_number += 1;
         registry.passes.insert((user.account, number), record);
         registry.pending_checks.entry(user.account).or_insert(Read::Local);
         drop(registry);
@@ -121,12 +123,12 @@ impl Access {
             shared: self.shared.clone(),
             account: user.account,
             number,
-            revoked: end,
+            revoked: revocation,
         }
     }
 
     /// Waits for a pending check. Returns `false` once the node stops.
-    async fn wait(&self, feed: &mut AccessFeed) -> bool {
+    async fn wait_for_check(&self, feed: &mut AccessFeed) -> bool {
         let has_pending = !self.shared.registry().pending_checks.is_empty();
         tokio::select! {
             update = feed.next() => {
@@ -134,7 +136,7 @@ impl Access {
                 self.shared.registry().schedule_checks(update);
             }
             () = self.shared.check_requested.notified() => {}
-            () = sleep(ACCESS_RETRY), if has_pending => {}
+            () = sleep(ACCESS_CHECK_RETRY_DELAY), if has_pending => {}
         }
         true
     }
@@ -151,7 +153,7 @@ impl Access {
     async fn check_account(&self, account: AccountId, read: Read) {
         let directory = &self.shared.directory;
         // A later pass may be based on a newer read than the reads below. Such a pass triggers its own check.
-        let passes = (account, 0)..(account, self.shared.registry().next);
+        let passes = (account, 0)..(account, self.shared.registry().next_number);
         if read == Read::Local
             && let Ok(record) = directory.account(account, Read::Local).await
             && self
@@ -264,7 +266,7 @@ mod tests {
         }
     }
 
-    fn follow(cluster: &Cluster) -> RunningAccess {
+    fn start_access(cluster: &Cluster) -> RunningAccess {
         let access = Access::new(cluster.directory.clone());
         let task = node_base::testing::spawn(access.clone());
         RunningAccess { access, task }
@@ -275,37 +277,37 @@ mod tests {
         access.admit(&user, "imap", PEER)
     }
 
-    async fn ends(pass: &Pass) -> bool {
+    async fn is_revoked_in_time(pass: &Pass) -> bool {
         timeout(REVOKE_TIMEOUT, pass.revoked()).await.is_ok()
     }
 
     #[tokio::test(start_paused = true)]
     async fn password_change_ends_only_sessions_of_the_old_password() {
         let cluster = Cluster::with_ann("old").await;
-        let following = follow(&cluster);
-        let old = admit(&cluster, &following.access, "old").await;
+        let running = start_access(&cluster);
+        let old = admit(&cluster, &running.access, "old").await;
         cluster.set_password("new").await;
-        assert!(ends(&old).await);
-        let new = admit(&cluster, &following.access, "new").await;
-        assert!(!ends(&new).await);
+        assert!(is_revoked_in_time(&old).await);
+        let new = admit(&cluster, &running.access, "new").await;
+        assert!(!is_revoked_in_time(&new).await);
     }
 
     #[tokio::test(start_paused = true)]
     async fn disabling_and_removing_end_sessions_and_other_changes_do_not() {
         let cluster = Cluster::with_ann("pencil").await;
-        let following = follow(&cluster);
+        let running = start_access(&cluster);
         let account = cluster.ann;
-        let pass = admit(&cluster, &following.access, "pencil").await;
+        let pass = admit(&cluster, &running.access, "pencil").await;
         let quota_bytes = Some(1 << 20);
         cluster.change(SetQuota { account, quota_bytes }).await;
-        assert!(!ends(&pass).await);
+        assert!(!is_revoked_in_time(&pass).await);
         cluster.change(DisableAccount { account }).await;
-        assert!(ends(&pass).await);
+        assert!(is_revoked_in_time(&pass).await);
         cluster.change(EnableAccount { account }).await;
-        let pass = admit(&cluster, &following.access, "pencil").await;
-        assert!(!ends(&pass).await);
+        let pass = admit(&cluster, &running.access, "pencil").await;
+        assert!(!is_revoked_in_time(&pass).await);
         cluster.change(RemoveAccount { account }).await;
-        assert!(ends(&pass).await && pass.is_revoked());
+        assert!(is_revoked_in_time(&pass).await && pass.is_revoked());
     }
 
     #[tokio::test(start_paused = true)]
@@ -313,8 +315,8 @@ mod tests {
         let cluster = Cluster::with_ann("pencil").await;
         let user = cluster.log_in("ann", "pencil").await.expect("let in");
         cluster.change(DisableAccount { account: cluster.ann }).await;
-        let following = follow(&cluster);
-        assert!(ends(&following.access.admit(&user, "imap", PEER)).await);
+        let running = start_access(&cluster);
+        assert!(is_revoked_in_time(&running.access.admit(&user, "imap", PEER)).await);
     }
 
     #[tokio::test(start_paused = true)]
@@ -323,23 +325,23 @@ mod tests {
         cluster.change(DisableAccount { account: cluster.ann }).await;
         cluster.client.inner().freeze_local_replica(GroupId::SYSTEM);
         cluster.change(EnableAccount { account: cluster.ann }).await;
-        let following = follow(&cluster);
-        let pass = admit(&cluster, &following.access, "old").await;
-        assert!(!ends(&pass).await);
+        let running = start_access(&cluster);
+        let pass = admit(&cluster, &running.access, "old").await;
+        assert!(!is_revoked_in_time(&pass).await);
     }
 
     #[tokio::test(start_paused = true)]
     async fn revocation_waits_for_a_leader() {
         let cluster = Cluster::with_ann("pencil").await;
-        let following = follow(&cluster);
-        let pass = admit(&cluster, &following.access, "pencil").await;
-        assert!(!ends(&pass).await);
+        let running = start_access(&cluster);
+        let pass = admit(&cluster, &running.access, "pencil").await;
+        assert!(!is_revoked_in_time(&pass).await);
         cluster.change(DisableAccount { account: cluster.ann }).await;
         // The event is queued and not yet processed.
         cluster.client.set(GroupId::SYSTEM, Fault::NoLeader);
-        assert!(!ends(&pass).await);
-        cluster.client.heal();
-        assert!(ends(&pass).await);
+        assert!(!is_revoked_in_time(&pass).await);
+        cluster.client.clear_faults();
+        assert!(is_revoked_in_time(&pass).await);
     }
 
     #[tokio::test]

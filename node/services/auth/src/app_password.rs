@@ -21,11 +21,11 @@ const LETTERS: &[u8] = b"abcdefghijkmnopqrstuvwxyz";
 
 /// Generates an app password and its credentials. `account_credentials` holds the credentials of the account's main password.
 /// Uses about 15 ms of CPU time.
-pub(super) fn generate(beside: &[Credential]) -> (Secret, Vec<Credential>) {
+pub(super) fn generate(account_credentials: &[Credential]) -> (Secret, Vec<Credential>) {
     let mut random = rand::rng();
     let mut group = || String::from_iter([(); 4].map(|()| char::from(LETTERS[random.random_range(..LETTERS.len())])));
     let password = Secret::new([(); APP_PASSWORD_GROUPS].map(|()| group()).join("-"));
-    let mut credentials = scram::make_credentials(password.expose(), &Salt::for_account(beside));
+    let mut credentials = scram::make_credentials(password.expose(), &Salt::for_account(account_credentials));
     credentials.push(Credential {
         scheme: SCHEME.to_owned(),
         value: hash(&password),
@@ -34,13 +34,13 @@ pub(super) fn generate(beside: &[Credential]) -> (Secret, Vec<Credential>) {
 }
 
 /// Returns the id of the app password in `app_passwords` that matches `password`. Compares in constant time.
-pub(super) fn find(all: &[AppPassword], password: &Secret) -> Option<u64> {
+pub(super) fn find(app_passwords: &[AppPassword], password: &Secret) -> Option<u64> {
     let hash = hash(password);
     let is_match = |stored: &Credential| {
         stored.scheme == SCHEME
             && constant_time::verify_slices_are_equal(stored.value.as_bytes(), hash.as_bytes()).is_ok()
     };
-    let found = all.iter().find(|app| app.credentials.iter().any(is_match));
+    let found = app_passwords.iter().find(|app| app.credentials.iter().any(is_match));
     found.map(|app| app.id)
 }
 

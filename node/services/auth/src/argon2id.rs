@@ -96,10 +96,13 @@ mod tests {
     #[test]
     fn decoy_has_the_same_cost_as_a_real_hash() {
         let decoy = Hash::decoy().expect("reads");
-        let made = Hash::parse(&hash_password(b"x").expect("made")).expect("reads");
-        assert_eq!(decoy.0.params, made.0.params);
-        assert_eq!(decoy.0.version, made.0.version);
-        assert_eq!(decoy.0.hash.map(|hash| hash.len()), made.0.hash.map(|hash| hash.len()));
+        let real_hash = Hash::parse(&hash_password(b"x").expect("made")).expect("reads");
+        assert_eq!(decoy.0.params, real_hash.0.params);
+        assert_eq!(decoy.0.version, real_hash.0.version);
+        assert_eq!(
+            decoy.0.hash.map(|hash| hash.len()),
+            real_hash.0.hash.map(|hash| hash.len())
+        );
         assert!(!decoy.verify(b""));
     }
 }

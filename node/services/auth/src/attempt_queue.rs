@@ -2,7 +2,7 @@
 //! one.
 //!
 //! Invariants
-//! - At most [`ATTEMPTS_AT_ONCE`] attempts of one queue hold a permit.
+//! - At most [`ATTEMPT_CONCURRENCY`] attempts of one queue hold a permit.
 //! - A queue exists only while it is not empty.
 //!
 //! Must not know: how long an attempt takes, and its outcome.
@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::Semaphore;
 
-use super::limits::ATTEMPTS_AT_ONCE;
+use super::limits::ATTEMPT_CONCURRENCY;
 
 /// One queue per key.
 pub(super) struct AttemptQueues<K> {
@@ -31,7 +31,7 @@ impl Default for Queue {
     fn default() -> Self {
         Self {
             attempts: 0,
-            permits: Arc::new(Semaphore::new(ATTEMPTS_AT_ONCE)),
+            permits: Arc::new(Semaphore::new(ATTEMPT_CONCURRENCY)),
         }
     }
 }
@@ -58,7 +58,7 @@ impl<K: Copy + Eq + Hash> AttemptQueues<K> {
 
     /// Waits for a permit in the queue of `key`, first come, first served. Cancel safe: a dropped call leaves the queue.
     pub(super) async fn acquire(&self, key: K) -> AttemptPermit<'_, K> {
-        let free = {
+        let semaphore = {
             let mut queues = self.lock();
             let queue = queues.entry(key).or_default();
             queue.attempts += 1;
@@ -70,7 +70,7 @@ impl<K: Copy + Eq + Hash> AttemptQueues<K> {
             is_granted: false,
         };
         // The semaphore is never closed. `drop` returns the forgotten permit.
-        if let Ok(permit) = free.acquire().await {
+        if let Ok(permit) = semaphore.acquire().await {
             permit.forget();
             guard.is_granted = true;
         }
@@ -100,20 +100,22 @@ mod tests {
 
     #[test]
     fn each_queue_has_its_own_permits_and_is_removed_when_empty() {
-        let turns = AttemptQueues::new();
-        let take = |line| turns.acquire(line).now_or_never();
-        let mut first: Vec<_> = (0..ATTEMPTS_AT_ONCE).map(|_| take('a').expect("its turn")).collect();
-        assert!(take('a').is_none(), "more at once");
-        let other = take('b').expect("another line");
-        let mut waiting = Box::pin(turns.acquire('a'));
+        let queues = AttemptQueues::new();
+        let try_acquire = |key| queues.acquire(key).now_or_never();
+        let mut first: Vec<_> = (0..ATTEMPT_CONCURRENCY)
+            .map(|_| try_acquire('a').expect("its turn"))
+            .collect();
+        assert!(try_acquire('a').is_none(), "more at once");
+        let other = try_acquire('b').expect("another line");
+        let mut waiting = Box::pin(queues.acquire('a'));
         assert!(waiting.as_mut().now_or_never().is_none());
         first.pop();
         let next = waiting.as_mut().now_or_never().expect("its turn has come");
-        assert!(take('a').is_none());
+        assert!(try_acquire('a').is_none());
         drop(waiting);
         drop((first, next));
-        assert_eq!(turns.lock().len(), 1, "nobody stands in the first line");
+        assert_eq!(queues.lock().len(), 1, "nobody stands in the first line");
         drop(other);
-        assert!(turns.lock().is_empty());
+        assert!(queues.lock().is_empty());
     }
 }

@@ -20,7 +20,7 @@ use super::attempt_queue::{AttemptPermit, AttemptQueues};
 use super::error::LoginError;
 use super::issuer::Issuer;
 use super::known_clients::{Day, KnownClients};
-use super::limits::{ATTEMPT_WAIT, DELAY_FIRST};
+use super::limits::{ATTEMPT_PERMIT_TIMEOUT, INITIAL_DELAY};
 use super::password::{self, InvalidPassword};
 use super::pool::{Busy, HashPool};
 use super::post_login::PostLoginWrites;
@@ -173,21 +173,22 @@ impl Authenticator {
         let password = password::prepare(password);
         password::check(&password)?;
         // Only logged-in users and administrators set passwords.
-        let made = self
+        let hashing = self
             .pool
             .run(TrustLevel::Known, move || credential::from_password(&password));
-        made.await
+        hashing
+            .await
             .map_err(|Busy| CredentialError::Busy)?
             .ok_or(CredentialError::NoRandomness)
     }
 
     /// Generates an app password and its credentials for an account.
     pub async fn make_app_password(&self, account: &Account) -> Result<(Secret, Vec<Credential>), CredentialError> {
-        let beside = account.credentials.clone();
-        let made = self
+        let account_credentials = account.credentials.clone();
+        let generation = self
             .pool
-            .run(TrustLevel::Known, move || app_password::generate(&beside));
-        made.await.map_err(|Busy| CredentialError::Busy)
+            .run(TrustLevel::Known, move || app_password::generate(&account_credentials));
+        generation.await.map_err(|Busy| CredentialError::Busy)
     }
 
     /// Logs in with the password or an app password of the account `name`: a full address, or a bare name in the default domain.
@@ -196,12 +197,12 @@ impl Authenticator {
     /// # Errors
     /// When the name or the password is wrong, the account is not active, or the check is temporarily impossible.
     pub async fn log_in(&self, name: &str, password: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
-        Ok(count_login(self.attempt(name, &Proof::any(password), peer).await)?.0)
+        Ok(count_login(self.attempt(name, &Proof::any_password(password), peer).await)?.0)
     }
 
     /// Like [`Self::log_in`], but rejects app passwords.
     pub async fn log_in_owner(&self, name: &str, password: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
-        Ok(count_login(self.attempt(name, &Proof::own(password), peer).await)?.0)
+        Ok(count_login(self.attempt(name, &Proof::account_password(password), peer).await)?.0)
     }
 
     /// The salt to send to a SCRAM client. Unknown names get a fake salt.
@@ -211,10 +212,10 @@ impl Authenticator {
         // An account has the same salt under its bare name and its address, regardless of case. A fake salt must behave the same.
         let domain = self.directory.policy(Read::Local).await?.default_domain;
         let address = Address::new(name).ok().or_else(|| Address::of(name, domain?).ok());
-        let spelled = address.map_or_else(|| name.to_owned(), |address| address.to_string());
-        let fake_salt = self.scram.fake_salt(&spelled.to_lowercase());
+        let normalized_name = address.map_or_else(|| name.to_owned(), |address| address.to_string());
+        let fake_salt = self.scram.fake_salt(&normalized_name.to_lowercase());
         Ok(record
-            .and_then(|record| Salt::of(&record.credentials))
+            .and_then(|record| Salt::from_credentials(&record.credentials))
             .unwrap_or(fake_salt))
     }
 
@@ -225,22 +226,27 @@ impl Authenticator {
         proof: ScramProof,
         peer: IpAddr,
     ) -> Result<(LoggedIn, ServerSignature), LoginError> {
-        let (user, proved) = count_login(self.attempt(name, &Proof::Scram(proof), peer).await)?;
-        Ok((user, proved.signature))
+        let (user, verified) = count_login(self.attempt(name, &Proof::Scram(proof), peer).await)?;
+        Ok((user, verified.signature))
     }
 
     /// Logs in the account that a bearer token names. `claimed_name` is the name that the client sent with the token, and may be
     /// empty. Cancel safe.
-    pub async fn log_in_by_token(&self, claimed: &str, token: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
+    pub async fn log_in_by_token(
+        &self,
+        claimed_name: &str,
+        token: &Secret,
+        peer: IpAddr,
+    ) -> Result<LoggedIn, LoginError> {
         let attempt = async {
             let name = self
                 .issuer()
                 .ok_or(LoginError::NoIssuerKeys)?
                 .validate_token(token)
                 .await?;
-            let record = match self.token_account(&name, claimed.trim(), Read::Local).await {
+            let record = match self.token_account(&name, claimed_name.trim(), Read::Local).await {
                 Ok(record) => record,
-                Err(_) => self.token_account(&name, claimed.trim(), Read::Fresh).await?,
+                Err(_) => self.token_account(&name, claimed_name.trim(), Read::Fresh).await?,
             };
             self.state().known_clients.record(record.account, peer, today());
             Ok(logged_in(&record, None))
@@ -248,11 +254,11 @@ impl Authenticator {
         count_login(attempt.await)
     }
 
-    async fn token_account(&self, name: &str, claimed: &str, read: Read) -> Result<LoginRecord, LoginError> {
+    async fn token_account(&self, name: &str, claimed_name: &str, read: Read) -> Result<LoginRecord, LoginError> {
         let record = self.directory.login_record(name, read).await?;
         let record = record.ok_or_else(|| LoginError::BadToken(format!("no account is called {name}")))?;
-        if !claimed.is_empty() && claimed != name {
-            let other = self.directory.login_record(claimed, read).await?;
+        if !claimed_name.is_empty() && claimed_name != name {
+            let other = self.directory.login_record(claimed_name, read).await?;
             if other.is_none_or(|other| other.account != record.account) {
                 return Err(LoginError::BadToken(format!("it is for {name}")));
             }
@@ -279,38 +285,38 @@ impl Authenticator {
     async fn attempt(&self, name: &str, proof: &Proof, peer: IpAddr) -> Result<(LoggedIn, VerifiedProof), LoginError> {
         // Phone keyboards append a space when they autocomplete a name.
         let name = name.trim();
-        let local = self.directory.login_record(name, Read::Local).await?;
-        let attempt = self.new_attempt(name, proof, peer, local.as_ref());
+        let local_record = self.directory.login_record(name, Read::Local).await?;
+        let attempt = self.new_attempt(name, proof, peer, local_record.as_ref());
         let is_repeat = self.state().throttle.is_repetition(&attempt, now());
-        let permits = tokio::time::timeout(ATTEMPT_WAIT, self.acquire_permits(&attempt, is_repeat));
+        let permits = tokio::time::timeout(ATTEMPT_PERMIT_TIMEOUT, self.acquire_permits(&attempt, is_repeat));
         // Held until the attempt ends, so that the next attempt in the queue sees this attempt's outcome.
         let _permits = permits.await.map_err(|_| LoginError::Busy)?;
         if self.state().throttle.is_blocked(&attempt, now()) {
             return Err(LoginError::Stopped);
         }
         let trust = self.state().throttle.trust_level(&attempt, now());
-        let proved = match is_repeat {
+        let verified = match is_repeat {
             true => None,
-            false => self.verify_proof(local.as_ref(), proof, trust).await?,
+            false => self.verify_proof(local_record.as_ref(), proof, trust).await?,
         };
-        let outcome = self.decide(name, proof, local.as_ref(), proved, trust).await;
+        let outcome = self.decide(name, proof, local_record.as_ref(), verified, trust).await;
         if matches!(outcome, Err(LoginError::Denied))
             && self.state().throttle.record_failure(&attempt, now())
-            && let Some(record) = local
+            && let Some(record) = local_record
         {
             tracing::warn!(account = %record.address, client = %peer, "somebody guesses the password of an account");
             self.state().attacked_accounts.insert(record.address, peer);
         }
-        let (record, proved) = outcome?;
+        let (record, verified) = outcome?;
         self.state().known_clients.record(record.account, peer, today());
-        self.spawn_post_login_writes(&record, proof, proved);
-        Ok((logged_in(&record, proved.app_password), proved))
+        self.spawn_post_login_writes(&record, proof, verified);
+        Ok((logged_in(&record, verified.app_password), verified))
     }
 
-    fn spawn_post_login_writes(&self, record: &LoginRecord, proof: &Proof, proved: VerifiedProof) {
+    fn spawn_post_login_writes(&self, record: &LoginRecord, proof: &Proof, verified: VerifiedProof) {
         let mut apps = record.app_passwords.iter();
-        if let Some(app) = apps.find(|app| Some(app.id) == proved.app_password) {
-            if app.used_ms.is_none_or(|used_ms| day_of(used_ms) < today()) {
+        if let Some(app) = apps.find(|app| Some(app.id) == verified.app_password) {
+            if app.last_used_ms.is_none_or(|used_ms| day_of(used_ms) < today()) {
                 self.post_login_writes.record_app_password_use(record.account, app.id);
             }
         } else if let Some(password) = proof.password()
@@ -327,7 +333,7 @@ impl Authenticator {
             LoginTarget::Account(account, version)
         });
         Attempt {
-            networks: ClientNetwork::all_of(peer),
+            networks: ClientNetwork::all_containing(peer),
             target,
             guess: self.hasher.hash_one((target, name, proof)),
             is_known: record.is_some_and(|record| self.state().known_clients.contains(record.account, peer, today())),
@@ -346,7 +352,7 @@ impl Authenticator {
         let [client, site, _] = attempt.networks;
         let account_permit = self.account_queues.acquire((client, attempt.target)).await;
         let delay = match is_repetition {
-            true => DELAY_FIRST,
+            true => INITIAL_DELAY,
             false => self.state().throttle.delay(attempt, now()),
         };
         if !delay.is_zero() {
@@ -366,10 +372,10 @@ impl Authenticator {
     /// Serializes the addresses that accounts have logged in from, if they changed since the last call. Slow with many accounts.
     pub(super) fn serialize_known_clients(&self) -> Option<String> {
         let changed = {
-            let known = &mut self.state().known_clients;
-            std::mem::take(&mut known.is_changed).then(|| known.clone())
+            let clients = &mut self.state().known_clients;
+            std::mem::take(&mut clients.is_changed).then(|| clients.clone())
         };
-        changed.map(|known| known.to_text(today()))
+        changed.map(|clients| clients.to_text(today()))
     }
 
     /// The accounts on which password guessing began since the last call, each with one client address.
@@ -381,29 +387,34 @@ impl Authenticator {
         &self,
         name: &str,
         proof: &Proof,
-        local: Option<&LoginRecord>,
-        proved: Option<VerifiedProof>,
+        local_record: Option<&LoginRecord>,
+        verified: Option<VerifiedProof>,
         trust: TrustLevel,
     ) -> Result<(LoginRecord, VerifiedProof), LoginError> {
-        if let Some((record, proved)) = local.filter(|record| record.state == AccountState::Active).zip(proved) {
-            return Ok((record.clone(), proved));
+        if let Some((record, verified)) = local_record
+            .filter(|record| record.state == AccountState::Active)
+            .zip(verified)
+        {
+            return Ok((record.clone(), verified));
         }
         // The local replica denies the log-in, but it may be stale. Only a denial that ReadIndex confirms is permanent.
         let fresh = self.directory.login_record(name, Read::Fresh).await?;
         if let Proof::Scram(proof) = proof
-            && let Some(salt) = fresh.as_ref().and_then(|record| Salt::of(&record.credentials))
+            && let Some(salt) = fresh
+                .as_ref()
+                .and_then(|record| Salt::from_credentials(&record.credentials))
             && salt != proof.salt
         {
             let reason = "the SCRAM client was sent the salt of an earlier password".to_owned();
             return Err(Unavailable { reason }.into());
         }
-        let proved = match has_same_secrets(local, fresh.as_ref()) {
-            true => proved,
+        let verified = match has_same_secrets(local_record, fresh.as_ref()) {
+            true => verified,
             false => self.verify_proof(fresh.as_ref(), proof, trust).await?,
         };
-        let (record, proved) = fresh.zip(proved).ok_or(LoginError::Denied)?;
+        let (record, verified) = fresh.zip(verified).ok_or(LoginError::Denied)?;
         ensure_active(record.state)?;
-        Ok((record, proved))
+        Ok((record, verified))
     }
 
     async fn verify_proof(
@@ -412,19 +423,19 @@ impl Authenticator {
         proof: &Proof,
         trust: TrustLevel,
     ) -> Result<Option<VerifiedProof>, Busy> {
-        let proved = record.and_then(|record| proof.check_quickly(record));
+        let verified = record.and_then(|record| proof.check_quickly(record));
         match proof.password() {
-            Some(password) if proved.is_none() => Ok(self
-                .is_own_password(record, password, trust)
+            Some(password) if verified.is_none() => Ok(self
+                .is_main_password(record, password, trust)
                 .await?
                 .then(VerifiedProof::default)),
-            _ => Ok(proved),
+            _ => Ok(verified),
         }
     }
 
     /// Whether `password` is the account's main password. Costs a hash even without a record. Identical concurrent attempts, such
     /// as a phone's connections after a restart, cost only one hash.
-    async fn is_own_password(
+    async fn is_main_password(
         &self,
         record: Option<&LoginRecord>,
         password: &Arc<Secret>,
@@ -446,11 +457,11 @@ impl Authenticator {
             if is_cached(&state) {
                 return true;
             }
-            let is_right = credential::check(&credentials, &password);
-            if let Some(entry) = entry.filter(|_| is_right) {
+            let is_correct = credential::check(&credentials, &password);
+            if let Some(entry) = entry.filter(|_| is_correct) {
                 lock(&state).successes.insert(entry, started);
             }
-            is_right
+            is_correct
         };
         self.pool.run(trust, check).await
     }
@@ -514,8 +525,8 @@ mod tests {
     use replication::testing::Fault;
 
     use super::super::limits::{
-        ACCOUNT_DELAY_MAX, ACCOUNT_FAILURES_FREE, ATTEMPTS_AT_ONCE, GUESSES_MAX, KNOWN_DELAY_MAX, NETWORK_DELAY_MAX,
-        NETWORK_FAILURES_FREE,
+        ACCOUNT_DELAY_MAX, ACCOUNT_FAILURES_FREE, ATTEMPT_CONCURRENCY, GUESSES_MAX, KNOWN_CLIENT_DELAY_MAX,
+        NETWORK_DELAY_MAX, NETWORK_FAILURES_FREE,
     };
     use super::super::testing::{Cluster, HOME_IP, OTHER_IP, another_guess, secret};
     use super::*;
@@ -549,7 +560,7 @@ mod tests {
                 "{name}"
             );
         }
-        cluster.client.heal();
+        cluster.client.clear_faults();
         assert_eq!(cluster.log_in("ann", "wrong").await, Err(LoginError::Denied));
     }
 
@@ -600,7 +611,7 @@ mod tests {
     #[tokio::test]
     async fn login_during_account_creation_fails_temporarily() {
         let cluster = Cluster::with_ann("pencil").await;
-        cluster.add_unfinished("bob@a.org", "pencil").await;
+        cluster.add_inactive_account("bob@a.org", "pencil").await;
         let error = cluster.log_in("bob", "pencil").await.expect_err("not yet");
         assert!(error == LoginError::NotReady && !error.is_permanent());
     }
@@ -617,19 +628,19 @@ mod tests {
         for number in 0..=ACCOUNT_FAILURES_FREE {
             assert!(!timed(&number.to_string(), OTHER_IP).await.0);
         }
-        let (let_in, took) = timed("pencil", OTHER_IP).await;
-        assert!(let_in && took >= DELAY_FIRST, "{took:?}");
+        let (is_accepted, elapsed) = timed("pencil", OTHER_IP).await;
+        assert!(is_accepted && elapsed >= INITIAL_DELAY, "{elapsed:?}");
         for number in 10..30 {
             timed(&number.to_string(), OTHER_IP).await;
         }
-        let (let_in, took) = timed("pencil", HOME_IP).await;
-        assert!(let_in && took <= ACCOUNT_DELAY_MAX, "{took:?}");
+        let (is_accepted, elapsed) = timed("pencil", HOME_IP).await;
+        assert!(is_accepted && elapsed <= ACCOUNT_DELAY_MAX, "{elapsed:?}");
     }
 
     /// Guesses passwords repeatedly until `deadline`, and counts the guesses that got a definite answer.
-    async fn guess(cluster: &Cluster, from: IpAddr, until: tokio::time::Instant) -> u64 {
+    async fn guess(cluster: &Cluster, from: IpAddr, deadline: tokio::time::Instant) -> u64 {
         let mut answered = 0;
-        while tokio::time::Instant::now() < until {
+        while tokio::time::Instant::now() < deadline {
             let outcome = cluster.authenticator.log_in("ann", &another_guess(), from).await;
             answered += u64::from(outcome == Err(LoginError::Denied));
         }
@@ -645,34 +656,34 @@ mod tests {
         let cluster = Cluster::with_ann("pencil").await;
         assert!(cluster.log_in("ann", "pencil").await.is_ok());
         let seconds = 20;
-        let until = tokio::time::Instant::now() + Duration::from_secs(seconds);
+        let deadline = tokio::time::Instant::now() + Duration::from_secs(seconds);
         let networks = (0..NETWORKS).map(|number| {
             let from = IpAddr::from([203, 0, 113, number]);
-            futures::future::join_all((0..PARALLEL).map(|_| guess(&cluster, from, until)))
+            futures::future::join_all((0..PARALLEL).map(|_| guess(&cluster, from, deadline)))
         });
         let owner = async {
-            while tokio::time::Instant::now() < until {
-                for (from, most) in [(HOME_IP, KNOWN_DELAY_MAX), (OTHER_IP, ACCOUNT_DELAY_MAX)] {
-                    let begun = tokio::time::Instant::now();
+            while tokio::time::Instant::now() < deadline {
+                for (from, max_expected) in [(HOME_IP, KNOWN_CLIENT_DELAY_MAX), (OTHER_IP, ACCOUNT_DELAY_MAX)] {
+                    let start = tokio::time::Instant::now();
                     let outcome = cluster.authenticator.log_in("ann", &secret("pencil"), from).await;
                     assert!(
-                        outcome.is_ok() && begun.elapsed() <= most + TICK,
+                        outcome.is_ok() && start.elapsed() <= max_expected + TICK,
                         "{:?}",
-                        begun.elapsed()
+                        start.elapsed()
                     );
                 }
                 tokio::time::sleep(Duration::from_secs(1)).await;
             }
         };
         let (answered, ()) = tokio::join!(futures::future::join_all(networks), owner);
-        let at_once = ATTEMPTS_AT_ONCE as u64;
-        let steady = at_once * (seconds / NETWORK_DELAY_MAX.as_secs() + 1);
+        let concurrency = ATTEMPT_CONCURRENCY as u64;
+        let steady_state_guesses = concurrency * (seconds / NETWORK_DELAY_MAX.as_secs() + 1);
         for answered in answered {
             let answered: u64 = answered.iter().sum();
-            let most = u64::from(NETWORK_FAILURES_FREE) + 2 * at_once + steady;
+            let max_expected = u64::from(NETWORK_FAILURES_FREE) + 2 * concurrency + steady_state_guesses;
             assert!(
-                answered <= most,
-                "{answered} guesses in {seconds} s, where {most} are allowed"
+                answered <= max_expected,
+                "{answered} guesses in {seconds} s, where {max_expected} are allowed"
             );
         }
     }
@@ -680,17 +691,17 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn new_client_logs_in_from_the_same_address_as_an_attacker() {
         let cluster = Cluster::with_ann("pencil").await;
-        let account = cluster.add_unfinished("bob@a.org", "pen").await;
+        let account = cluster.add_inactive_account("bob@a.org", "pen").await;
         cluster.change(cluster_directory::ActivateAccount { account }).await;
-        let until = tokio::time::Instant::now() + Duration::from_secs(600);
-        let guessers = futures::future::join_all((0..64).map(|_| guess(&cluster, HOME_IP, until)));
+        let deadline = tokio::time::Instant::now() + Duration::from_secs(600);
+        let guessers = futures::future::join_all((0..64).map(|_| guess(&cluster, HOME_IP, deadline)));
         let newcomer = async {
             tokio::time::sleep(Duration::from_secs(60)).await;
             cluster.log_in("bob", "pen").await
         };
         let (answered, newcomer) = tokio::join!(guessers, newcomer);
         assert_eq!(newcomer.map(|user| user.account), Ok(account));
-        assert!(answered.iter().sum::<u64>() < u64::from(GUESSES_MAX) + ATTEMPTS_AT_ONCE as u64);
+        assert!(answered.iter().sum::<u64>() < u64::from(GUESSES_MAX) + ATTEMPT_CONCURRENCY as u64);
     }
 
     #[tokio::test(start_paused = true)]
@@ -700,8 +711,8 @@ mod tests {
             let phones = futures::future::join_all((0..10).map(|_| cluster.log_in("ann", "old")));
             assert_eq!(phones.await, vec![Err(LoginError::Denied); 10]);
         }
-        let begun = tokio::time::Instant::now();
-        assert!(cluster.log_in("ann", "new").await.is_ok() && begun.elapsed().is_zero());
+        let start = tokio::time::Instant::now();
+        assert!(cluster.log_in("ann", "new").await.is_ok() && start.elapsed().is_zero());
         assert!(cluster.authenticator.take_attacked_accounts().is_empty());
         cluster.client.inner().freeze_local_replica(GroupId::SYSTEM);
         cluster.set_password("old").await;
@@ -711,8 +722,8 @@ mod tests {
     #[tokio::test]
     async fn invalid_passwords_get_no_credentials() {
         let cluster = Cluster::with_ann("pencil").await;
-        let made = cluster.authenticator.make_credentials(&secret("")).await;
-        assert_eq!(made, Err(CredentialError::Invalid(InvalidPassword::Empty)));
+        let result = cluster.authenticator.make_credentials(&secret("")).await;
+        assert_eq!(result, Err(CredentialError::Invalid(InvalidPassword::Empty)));
     }
 
     #[tokio::test]

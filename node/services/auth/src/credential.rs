@@ -14,11 +14,11 @@ pub(super) fn from_password(password: &Secret) -> Option<Vec<Credential>> {
         scheme: argon2id::SCHEME.to_owned(),
         value: argon2id::hash_password(password.expose().as_bytes())?,
     };
-    Some(with_keys(vec![hash], password))
+    Some(with_scram_keys(vec![hash], password))
 }
 
 /// Returns `credentials` with usable SCRAM keys for the prepared `password`, replacing any existing SCRAM keys.
-pub(super) fn with_keys(mut credentials: Vec<Credential>, password: &Secret) -> Vec<Credential> {
+pub(super) fn with_scram_keys(mut credentials: Vec<Credential>, password: &Secret) -> Vec<Credential> {
     let salt = scram::Salt::for_account(&credentials);
     credentials.retain(|credential| credential.scheme != scram::SCHEME);
     credentials.extend(scram::make_credentials(password.expose(), &salt));
@@ -32,7 +32,7 @@ pub(super) fn check(credentials: &[Credential], password: &Secret) -> bool {
     let hashes: Vec<_> = credentials
         .iter()
         .filter(|credential| credential.scheme == argon2id::SCHEME)
-        .filter_map(|found| argon2id::Hash::parse(&found.value))
+        .filter_map(|stored| argon2id::Hash::parse(&stored.value))
         .collect();
     if !hashes.is_empty() {
         return hashes.iter().any(|hash| hash.verify(password));
@@ -56,28 +56,38 @@ mod tests {
 
     #[test]
     fn password_is_stored_in_both_schemes_and_never_in_cleartext() {
-        let made = from_password(&secret("pencil")).expect("made");
-        let schemes: Vec<_> = made.iter().map(|credential| credential.scheme.as_str()).collect();
+        let credentials = from_password(&secret("pencil")).expect("made");
+        let schemes: Vec<_> = credentials
+            .iter()
+            .map(|credential| credential.scheme.as_str())
+            .collect();
         assert_eq!(schemes, [argon2id::SCHEME, scram::SCHEME]);
-        assert!(made.iter().all(|credential| !credential.value.contains("pencil")));
-        for some in [&made[..], &made[..1], &made[1..]] {
-            assert!(check(some, &secret("pencil")));
-            assert!(!check(some, &secret("Pencil")));
+        assert!(
+            credentials
+                .iter()
+                .all(|credential| !credential.value.contains("pencil"))
+        );
+        for subset in [&credentials[..], &credentials[..1], &credentials[1..]] {
+            assert!(check(subset, &secret("pencil")));
+            assert!(!check(subset, &secret("Pencil")));
         }
-        let again = from_password(&secret("pencil")).expect("made");
-        assert_ne!(scram::Salt::of(&made), scram::Salt::of(&again));
+        let second_set = from_password(&secret("pencil")).expect("made");
+        assert_ne!(
+            scram::Salt::from_credentials(&credentials),
+            scram::Salt::from_credentials(&second_set)
+        );
     }
 
     #[test]
     fn unknown_schemes_are_ignored() {
-        let mut made = from_password(&secret("pencil")).expect("made");
+        let mut credentials = from_password(&secret("pencil")).expect("made");
         let old = Credential {
             scheme: "SSHA".to_owned(),
             value: "xxxx".to_owned(),
         };
         assert!(!check(std::slice::from_ref(&old), &secret("xxxx")));
-        made.insert(0, old);
-        assert!(check(&made, &secret("pencil")));
+        credentials.insert(0, old);
+        assert!(check(&credentials, &secret("pencil")));
         assert!(!check(&[], &secret("")));
     }
 }

@@ -1,12 +1,12 @@
 //! Daily counters in bounded memory.
 //!
-//! Invariant: there are at most [`TALLIES_MAX`] counters. A full table evicts the lower half.
+//! Invariant: there are at most [`DAILY_COUNTER_ENTRIES_MAX`] counters. A full table evicts the lower half.
 
 use std::collections::HashMap;
 use std::hash::Hash;
 use std::time::Instant;
 
-use super::limits::{TALLIES_MAX, TALLY_AGE};
+use super::limits::{DAILY_COUNTER_ENTRIES_MAX, DAILY_COUNTER_WINDOW};
 
 /// For each key, a count and the time at which its counting day began.
 pub(super) struct DailyCounter<K>(HashMap<K, (u32, Instant)>);
@@ -24,20 +24,20 @@ impl<K: Eq + Hash> DailyCounter<K> {
 
     /// Increments the count of `key`, and returns the new count.
     pub(super) fn add(&mut self, key: K, now: Instant) -> u32 {
-        if self.0.len() >= TALLIES_MAX {
+        if self.0.len() >= DAILY_COUNTER_ENTRIES_MAX {
             keep_higher_half(&mut self.0, |entry| count(entry, now));
         }
         let entry = self.0.entry(key).or_insert((0, now));
         *entry = match count(entry, now) {
             0 => (1, now),
-            before => (before.saturating_add(1), entry.1),
+            previous => (previous.saturating_add(1), entry.1),
         };
         entry.0
     }
 }
 
 fn count((count, since): &(u32, Instant), now: Instant) -> u32 {
-    if now < *since + TALLY_AGE { *count } else { 0 }
+    if now < *since + DAILY_COUNTER_WINDOW { *count } else { 0 }
 }
 
 /// Evicts the lower-ranked half of a full table in one pass, so that a flood does not cost a search per entry.
@@ -54,13 +54,13 @@ mod tests {
 
     #[test]
     fn count_survives_a_flood_and_expires_after_a_day() {
-        let (mut tally, now) = (DailyCounter::default(), Instant::now());
-        tally.add(0, now);
-        for key in 0..2 * TALLIES_MAX {
-            tally.add(key, now);
+        let (mut counter, now) = (DailyCounter::default(), Instant::now());
+        counter.add(0, now);
+        for key in 0..2 * DAILY_COUNTER_ENTRIES_MAX {
+            counter.add(key, now);
         }
-        assert!(tally.0.len() <= TALLIES_MAX);
-        assert_eq!(tally.add(0, now + TALLY_AGE / 2), 3);
-        assert_eq!(tally.add(0, now + TALLY_AGE), 1);
+        assert!(counter.0.len() <= DAILY_COUNTER_ENTRIES_MAX);
+        assert_eq!(counter.add(0, now + DAILY_COUNTER_WINDOW / 2), 3);
+        assert_eq!(counter.add(0, now + DAILY_COUNTER_WINDOW), 1);
     }
 }

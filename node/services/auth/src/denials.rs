@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use net::refusals::{Refusals, Refused};
+use net::refusals::{RefusalKind, Refusals};
 
 use crate::LoginError;
 
@@ -16,7 +16,7 @@ pub fn report_denial(refusals: &Refusals, protocol: &'static str, peer: IpAddr, 
         LoginError::BadToken(reason) => Some(format!("{error}: {reason}")),
         LoginError::BadBinding => Some(error.to_string()),
         LoginError::Disabled => {
-            if let Some(untold) = refusals.count(Refused::Disabled, peer) {
+            if let Some(untold) = refusals.count(RefusalKind::Disabled, peer) {
                 tracing::info!(target: TARGET, client = %peer, protocol, untold, user, "log-in to a disabled account");
             }
             return;
@@ -26,7 +26,7 @@ pub fn report_denial(refusals: &Refusals, protocol: &'static str, peer: IpAddr, 
         }
         LoginError::NotReady | LoginError::Busy | LoginError::TooManyConnections | LoginError::NoIssuerKeys => return,
     };
-    if let Some(untold) = refusals.count(Refused::LogIn, peer) {
+    if let Some(untold) = refusals.count(RefusalKind::LogIn, peer) {
         // docs/admin/monitoring.md has a filter for this line. Client-supplied text comes last, and is quoted.
         tracing::info!(target: TARGET, client = %peer, protocol, untold, user, reason = reason.as_deref(), "log-in denied");
     }

@@ -4,7 +4,7 @@
 //! - Only public keys from the configured source are trusted. Nothing in a token makes the node contact another address.
 //! - Cached keys stay in use while their source fails. A token for another key then gets a temporary failure.
 //! - A token for an unknown key is invalid only if the keys were fetched after it arrived.
-//! - Two fetches begin at least [`ISSUER_KEYS_AGAIN_AFTER`] apart.
+//! - Two fetches begin at least [`ISSUER_KEYS_REFETCH_DELAY`] apart.
 
 mod keys;
 #[cfg(test)]
@@ -22,7 +22,7 @@ use tokio::time::{Instant, timeout};
 
 use self::keys::Key;
 use super::error::LoginError;
-use super::limits::{ISSUER_KEYS_AGAIN_AFTER, ISSUER_KEYS_TRIED_MAX, ISSUER_KEYS_WITHIN, TOKEN_CLOCK_SLACK_S};
+use super::limits::{ISSUER_KEYS_REFETCH_DELAY, ISSUER_KEYS_TIMEOUT, ISSUER_KEYS_TRIED_MAX, TOKEN_CLOCK_SLACK_S};
 
 /// Validates tokens, and caches the issuer's public keys.
 pub struct Issuer {
@@ -65,10 +65,10 @@ fn is_email_verified(claims: &Value) -> Option<bool> {
 }
 
 /// Scopes are in `scope` (RFC 9068 section 2.2.3) or in `scp`, separated by spaces or as a list.
-fn has_scope(claims: &Value, wanted: &str) -> bool {
+fn has_scope(claims: &Value, required_scope: &str) -> bool {
     ["scope", "scp"].into_iter().any(|claim| match &claims[claim] {
-        Value::String(text) => text.split(' ').any(|scope| scope == wanted),
-        Value::Array(scopes) => scopes.iter().any(|scope| scope == wanted),
+        Value::String(text) => text.split(' ').any(|scope| scope == required_scope),
+        Value::Array(scopes) => scopes.iter().any(|scope| scope == required_scope),
         _ => false,
     })
 }
@@ -138,8 +138,8 @@ impl Issuer {
             return Err(invalid(format_args!("it lacks the scope {scope}")));
         }
         // Some issuers let people enter any address.
-        let by_default = self.config.require_verified_email != Some(true);
-        if claim == "email" && !is_email_verified(claims).unwrap_or(by_default) {
+        let is_verified_by_default = self.config.require_verified_email != Some(true);
+        if claim == "email" && !is_email_verified(claims).unwrap_or(is_verified_by_default) {
             return Err(invalid("the issuer has not verified its address"));
         }
         let name = claims[claim].as_str().filter(|name| name.len() <= SASL_TEXT_BYTES_MAX);
@@ -154,14 +154,14 @@ impl Issuer {
 
     /// Fetches the keys. If a fetch began recently, waits for that fetch instead. Cancel safe.
     pub(super) async fn refresh(&self) {
-        let _turn = self.fetch_permit.acquire().await;
+        let _permit = self.fetch_permit.acquire().await;
         let fetch_started = self.cache.borrow().fetch_started;
-        if fetch_started.is_some_and(|fetch_started| fetch_started.elapsed() < ISSUER_KEYS_AGAIN_AFTER) {
+        if fetch_started.is_some_and(|fetch_started| fetch_started.elapsed() < ISSUER_KEYS_REFETCH_DELAY) {
             return;
         }
         self.cache
             .send_modify(|cache| (cache.fetch_started, cache.is_current) = (Some(Instant::now()), false));
-        let fetched = timeout(ISSUER_KEYS_WITHIN, Box::pin(keys::fetch(&self.config))).await;
+        let fetched = timeout(ISSUER_KEYS_TIMEOUT, Box::pin(keys::fetch(&self.config))).await;
         let fetched = fetched.unwrap_or_else(|_| Err(anyhow::anyhow!("the request to the issuer timed out")));
         self.cache.send_modify(|cache| match fetched {
             Ok(keys) => {

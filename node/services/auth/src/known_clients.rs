@@ -1,6 +1,6 @@
 //! The addresses that each account has recently logged in from. The node persists them as lines of account, address and day.
 //!
-//! Invariant: an account has at most [`KNOWN_PER_ACCOUNT_MAX`] entries, and never evicts the entries of another account.
+//! Invariant: an account has at most [`KNOWN_NETWORKS_PER_ACCOUNT_MAX`] entries, and never evicts the entries of another account.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -8,7 +8,7 @@ use std::net::IpAddr;
 use mail_model::AccountId;
 use net::client_network::{ClientNetwork, NetworkSize};
 
-use super::limits::{KNOWN_DAYS, KNOWN_PER_ACCOUNT_MAX};
+use super::limits::{KNOWN_NETWORK_RETENTION_DAYS, KNOWN_NETWORKS_PER_ACCOUNT_MAX};
 
 /// Days since 1970.
 pub(super) type Day = u64;
@@ -32,10 +32,11 @@ impl KnownClients {
             return;
         }
         let clients = self.accounts.entry(account).or_default();
-        clients.retain(|(known, _)| {
-            ClientNetwork::of(*known, NetworkSize::Host) != ClientNetwork::of(peer, NetworkSize::Host)
+        clients.retain(|(known_address, _)| {
+            ClientNetwork::containing(*known_address, NetworkSize::Host)
+                != ClientNetwork::containing(peer, NetworkSize::Host)
         });
-        if clients.len() >= KNOWN_PER_ACCOUNT_MAX {
+        if clients.len() >= KNOWN_NETWORKS_PER_ACCOUNT_MAX {
             clients.remove(0);
         }
         clients.push((peer, day));
@@ -46,8 +47,9 @@ impl KnownClients {
         let mut clients = self.accounts.get(&account)?.iter();
         Some(
             clients
-                .find(|(known, _)| {
-                    ClientNetwork::of(*known, NetworkSize::Host) == ClientNetwork::of(peer, NetworkSize::Host)
+                .find(|(known_address, _)| {
+                    ClientNetwork::containing(*known_address, NetworkSize::Host)
+                        == ClientNetwork::containing(peer, NetworkSize::Host)
                 })?
                 .1,
         )
@@ -63,7 +65,7 @@ impl KnownClients {
 
     /// Parses the persisted form. Skips malformed lines.
     pub(super) fn from_text(text: &str) -> Self {
-        let read = |line: &str| {
+        let parse_line = |line: &str| {
             let mut fields = line.split(' ');
             Some((
                 fields.next()?.parse().ok()?,
@@ -71,16 +73,16 @@ impl KnownClients {
                 fields.next()?.parse().ok()?,
             ))
         };
-        let mut known = Self::default();
-        for (account, peer, day) in text.lines().filter_map(read) {
-            known.record(AccountId(account), peer, day);
+        let mut clients = Self::default();
+        for (account, peer, day) in text.lines().filter_map(parse_line) {
+            clients.record(AccountId(account), peer, day);
         }
-        known
+        clients
     }
 }
 
 fn is_recent(day: Day, today: Day) -> bool {
-    today.abs_diff(day) < KNOWN_DAYS
+    today.abs_diff(day) < KNOWN_NETWORK_RETENTION_DAYS
 }
 
 #[cfg(test)]
@@ -90,14 +92,14 @@ mod tests {
 
     #[test]
     fn account_evicts_only_its_own_addresses_and_entries_expire() {
-        let (mut known, ann, bob) = (KnownClients::default(), AccountId(1), AccountId(2));
-        known.record(ann, HOME_IP, 100);
-        (0..=255).for_each(|host| known.record(bob, IpAddr::from([192, 0, 2, host]), 100));
-        let text = known.to_text(100);
-        assert_eq!(text.lines().count(), 1 + KNOWN_PER_ACCOUNT_MAX);
-        let known = KnownClients::from_text(&(text + "2 192.0"));
-        assert!(known.contains(ann, HOME_IP, 101) && !known.contains(bob, HOME_IP, 101));
-        assert!(!known.contains(ann, HOME_IP, 100 + KNOWN_DAYS));
-        assert_eq!(known.to_text(100 + KNOWN_DAYS), "");
+        let (mut clients, ann, bob) = (KnownClients::default(), AccountId(1), AccountId(2));
+        clients.record(ann, HOME_IP, 100);
+        (0..=255).for_each(|host| clients.record(bob, IpAddr::from([192, 0, 2, host]), 100));
+        let text = clients.to_text(100);
+        assert_eq!(text.lines().count(), 1 + KNOWN_NETWORKS_PER_ACCOUNT_MAX);
+        let clients = KnownClients::from_text(&(text + "2 192.0"));
+        assert!(clients.contains(ann, HOME_IP, 101) && !clients.contains(bob, HOME_IP, 101));
+        assert!(!clients.contains(ann, HOME_IP, 100 + KNOWN_NETWORK_RETENTION_DAYS));
+        assert_eq!(clients.to_text(100 + KNOWN_NETWORK_RETENTION_DAYS), "");
     }
 }

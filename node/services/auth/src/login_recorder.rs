@@ -8,6 +8,7 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use cluster_directory::Subject;
 use mail_model::NodeId;
 use node_base::events::{EventKind, Journal};
@@ -16,7 +17,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
 use super::authenticator::Authenticator;
-use super::limits::{GUESSES_MAX, GUESSING_TOLD_EVERY, LOGINS_NOTED_EVERY};
+use super::limits::{GUESSES_MAX, GUESSING_REPORT_INTERVAL, LOGIN_RECORD_INTERVAL};
 
 /// The file name within the state directory.
 const FILE: &str = "known-clients";
@@ -44,7 +45,7 @@ impl LoginRecorder {
 
     async fn save_known_clients(&self) {
         loop {
-            sleep(LOGINS_NOTED_EVERY).await;
+            sleep(LOGIN_RECORD_INTERVAL).await;
             let (auth, file) = (self.auth.clone(), self.file.clone());
             if let Ok(Err(error)) = spawn_blocking(move || save(&auth, &file)).await {
                 tracing::warn!(file = %self.file.display(), %error, "failed to save the known clients");
@@ -56,15 +57,16 @@ impl LoginRecorder {
         loop {
             let has_reported = report(&self.auth, &self.journal, self.node);
             sleep(if has_reported {
-                GUESSING_TOLD_EVERY
+                GUESSING_REPORT_INTERVAL
             } else {
-                LOGINS_NOTED_EVERY
+                LOGIN_RECORD_INTERVAL
             })
             .await;
         }
     }
 }
 
+#[async_trait]
 impl Worker for LoginRecorder {
     const NAME: &'static str = "log-ins";
 
@@ -92,13 +94,13 @@ fn save(auth: &Authenticator, file: &Path) -> io::Result<()> {
 
 /// Returns whether there was anything to report.
 fn report(auth: &Authenticator, journal: &Journal, node: NodeId) -> bool {
-    let guessed = auth.take_attacked_accounts();
-    let text = match guessed.len() {
+    let attacked_accounts = auth.take_attacked_accounts();
+    let text = match attacked_accounts.len() {
         0 => return false,
         1 => format!("somebody tried {GUESSES_MAX} passwords at an account"),
         accounts => format!("somebody tried {GUESSES_MAX} passwords at each of {accounts} accounts"),
     };
-    let lines = guessed
+    let lines = attacked_accounts
         .iter()
         .map(|(account, peer)| format!("{account}, last from {peer}"));
     journal.record_with_evidence(EventKind::PasswordGuessing, Subject::Node(node), text, lines.collect());

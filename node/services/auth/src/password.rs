@@ -22,12 +22,12 @@ pub enum InvalidPassword {
 /// Applies the mappings of the OpaqueString profile (RFC 8265 section 4.2): all spaces become U+0020, and the text is normalized
 /// to NFC, so that a Mac and a phone send the same "ü".
 pub(super) fn prepare(password: &Secret) -> Secret {
-    let plain = password.expose();
-    if plain.is_ascii() {
+    let text = password.expose();
+    if text.is_ascii() {
         return password.clone();
     }
     let space = |c: char| if is_other_space(c) { ' ' } else { c };
-    Secret::new(plain.chars().map(space).nfc().collect())
+    Secret::new(text.chars().map(space).nfc().collect())
 }
 
 /// Checks that the prepared `password` is acceptable as a new password.

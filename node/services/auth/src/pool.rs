@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use tokio::sync::Semaphore;
 
-use super::limits::{HASH_WAIT, HASHES_QUEUED_MAX};
+use super::limits::{HASH_QUEUE_TIMEOUT, HASHES_QUEUED_MAX};
 use super::throttle::TrustLevel;
 
 /// The pool is overloaded; retry later.
@@ -71,7 +71,7 @@ impl HashPool {
     ) -> Result<T, Busy> {
         let queue = self.queue(trust);
         let slot = queue.slots.clone().try_acquire_owned().map_err(|_| Busy)?;
-        let permit = tokio::time::timeout(HASH_WAIT, async {
+        let permit = tokio::time::timeout(HASH_QUEUE_TIMEOUT, async {
             let _head = queue.head.acquire().await?;
             self.running.clone().acquire_owned().await
         });
@@ -96,13 +96,13 @@ mod tests {
     #[tokio::test(flavor = "multi_thread")]
     async fn concurrency_is_limited() {
         static RUNNING: AtomicUsize = AtomicUsize::new(0);
-        static MOST: AtomicUsize = AtomicUsize::new(0);
+        static PEAK_CONCURRENCY: AtomicUsize = AtomicUsize::new(0);
         let pool = Arc::new(HashPool::new(2));
         let hashes = (0..50).map(|_| {
             let pool = pool.clone();
             tokio::spawn(async move {
                 let hash = || {
-                    MOST.fetch_max(RUNNING.fetch_add(1, Ordering::SeqCst) + 1, Ordering::SeqCst);
+                    PEAK_CONCURRENCY.fetch_max(RUNNING.fetch_add(1, Ordering::SeqCst) + 1, Ordering::SeqCst);
                     std::thread::yield_now();
                     RUNNING.fetch_sub(1, Ordering::SeqCst);
                 };
@@ -112,7 +112,7 @@ mod tests {
         for hash in hashes.collect::<Vec<_>>() {
             assert_eq!(hash.await.expect("ran"), Ok(()));
         }
-        assert!((1..=2).contains(&MOST.load(Ordering::SeqCst)));
+        assert!((1..=2).contains(&PEAK_CONCURRENCY.load(Ordering::SeqCst)));
     }
 
     #[tokio::test]
@@ -149,9 +149,9 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn queue_timeout_returns_busy() {
         let pool = HashPool::new(1);
-        let turn = pool.running.clone().acquire_owned().await.expect("open");
+        let permit = pool.running.clone().acquire_owned().await.expect("open");
         assert_eq!(pool.run(TrustLevel::Suspicious, || ()).await, Err(Busy));
-        drop(turn);
+        drop(permit);
         assert_eq!(pool.suspicious.slots.available_permits(), HASHES_QUEUED_MAX);
     }
 
@@ -168,8 +168,8 @@ mod tests {
         let guesses = futures::future::join_all(guesses);
         let owner = async {
             let ran = ran.clone();
-            let let_in = pool.run(TrustLevel::Known, move || ran.send(TrustLevel::Known));
-            tokio::join!(let_in, async { release.send(()).expect("still running") }).0
+            let known_login = pool.run(TrustLevel::Known, move || ran.send(TrustLevel::Known));
+            tokio::join!(known_login, async { release.send(()).expect("still running") }).0
         };
         let (_, guesses, owner) = tokio::join!(first, guesses, owner);
         assert!(owner.is_ok() && guesses.iter().all(Result::is_ok));

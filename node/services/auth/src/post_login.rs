@@ -12,7 +12,7 @@ use mail_model::{AccountId, Secret};
 use tokio::sync::watch;
 
 use super::credential;
-use super::limits::ERRANDS_AT_ONCE_MAX;
+use super::limits::POST_LOGIN_WRITES_MAX;
 use super::pool::HashPool;
 use super::throttle::TrustLevel;
 
@@ -46,10 +46,13 @@ impl PostLoginWrites {
     /// Stores SCRAM keys for the account's own `password`, which must be prepared and verified.
     pub(super) fn store_scram_keys(&self, record: &LoginRecord, password: Arc<Secret>) {
         let (directory, pool) = (self.directory.clone(), self.pool.clone());
-        let (account, version, old) = (record.account, record.credential_version, record.credentials.clone());
+        let (account, version, old_credentials) =
+            (record.account, record.credential_version, record.credentials.clone());
         self.spawn(account, async move {
-            let made = pool.run(TrustLevel::Known, move || credential::with_keys(old, &password));
-            let credentials = made.await?;
+            let hashing = pool.run(TrustLevel::Known, move || {
+                credential::with_scram_keys(old_credentials, &password)
+            });
+            let credentials = hashing.await?;
             directory
                 .change(RenewCredentials {
                     account,
@@ -70,7 +73,8 @@ impl PostLoginWrites {
     }
 
     fn spawn(&self, account: AccountId, write: impl Future<Output = anyhow::Result<()>> + Send + 'static) {
-        let enter = |running: &mut BTreeSet<AccountId>| running.len() < ERRANDS_AT_ONCE_MAX && running.insert(account);
+        let enter =
+            |running: &mut BTreeSet<AccountId>| running.len() < POST_LOGIN_WRITES_MAX && running.insert(account);
         if !self.running.send_if_modified(enter) {
             return;
         }

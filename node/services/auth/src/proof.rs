@@ -28,11 +28,11 @@ pub(super) struct VerifiedProof {
 }
 
 impl Proof {
-    pub(super) fn any(password: &Secret) -> Self {
+    pub(super) fn any_password(password: &Secret) -> Self {
         Self::AnyPassword(Arc::new(password::prepare(password)))
     }
 
-    pub(super) fn own(password: &Secret) -> Self {
+    pub(super) fn account_password(password: &Secret) -> Self {
         Self::OwnPassword(Arc::new(password::prepare(password)))
     }
 
@@ -54,8 +54,8 @@ impl Proof {
             }),
             Self::Scram(proof) => {
                 let apps = record.app_passwords.iter().map(|app| (Some(app.id), &app.credentials));
-                let mut all = [(None, &record.credentials)].into_iter().chain(apps);
-                all.find_map(|(app_password, credentials)| {
+                let mut candidates = [(None, &record.credentials)].into_iter().chain(apps);
+                candidates.find_map(|(app_password, credentials)| {
                     let signature = proof.check(credentials)?;
                     Some(VerifiedProof {
                         app_password,

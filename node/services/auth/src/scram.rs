@@ -14,7 +14,7 @@ use base64::engine::general_purpose::STANDARD;
 use cluster_directory::Credential;
 
 use super::limits::{
-    SALT_BYTES, SALT_BYTES_MAX, SCRAM_ITERATIONS, SCRAM_ITERATIONS_ASKED_MAX, SCRAM_ITERATIONS_MAX,
+    SALT_BYTES, SALT_BYTES_MAX, SCRAM_CLIENT_ITERATIONS_MAX, SCRAM_ITERATIONS, SCRAM_ITERATIONS_MAX,
     SCRAM_ITERATIONS_MIN,
 };
 
@@ -56,9 +56,9 @@ impl Salt {
     }
 
     /// The salt of the keys in `credentials`, if clients can use them.
-    pub(super) fn of(credentials: &[Credential]) -> Option<Self> {
+    pub(super) fn from_credentials(credentials: &[Credential]) -> Option<Self> {
         let mut salts = Keys::parse_all(credentials).map(|keys| keys.salt);
-        salts.find(|salt| salt.iterations.get() <= SCRAM_ITERATIONS_ASKED_MAX)
+        salts.find(|salt| salt.iterations.get() <= SCRAM_CLIENT_ITERATIONS_MAX)
     }
 
     /// Returns the salt for new keys of the account with these credentials. If the account has no usable keys yet, the salt is
@@ -66,13 +66,13 @@ impl Salt {
     /// identical keys.
     pub(super) fn for_account(credentials: &[Credential]) -> Self {
         let hash = credentials.first().map_or("", |first| &first.value);
-        Self::of(credentials).unwrap_or_else(|| Self::derived(hash.as_bytes()))
+        Self::from_credentials(credentials).unwrap_or_else(|| Self::derived(hash.as_bytes()))
     }
 }
 
 /// Whether the account has a password but no usable SCRAM keys, so that a SCRAM log-in would fail.
 pub(super) fn lacks_keys(credentials: &[Credential]) -> bool {
-    !credentials.is_empty() && Salt::of(credentials).is_none()
+    !credentials.is_empty() && Salt::from_credentials(credentials).is_none()
 }
 
 /// Derives the keys of a prepared password. Uses about 15 ms of CPU time.
@@ -139,8 +139,8 @@ impl Keys {
 
     /// The valid keys in `credentials`.
     pub(super) fn parse_all(credentials: &[Credential]) -> impl Iterator<Item = Self> {
-        let ours = credentials.iter().filter(|credential| credential.scheme == SCHEME);
-        ours.filter_map(|credential| Self::parse(&credential.value))
+        let scram_credentials = credentials.iter().filter(|credential| credential.scheme == SCHEME);
+        scram_credentials.filter_map(|credential| Self::parse(&credential.value))
     }
 
     /// Parses stored keys. Returns `None` if they are invalid or out of bounds.

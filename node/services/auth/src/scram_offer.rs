@@ -6,12 +6,13 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
+use async_trait::async_trait;
 use cluster_directory::{AccountState, AccountSummary, Directory, Read, Unavailable};
 use mail_model::{AccountId, Level};
 use node_base::worker::Worker;
 use tokio::time::sleep;
 
-use super::limits::{SCRAM_FIRST_LOOK_EVERY, SCRAM_LOOK_EVERY};
+use super::limits::{SCRAM_CHECK_INTERVAL, SCRAM_STARTUP_CHECK_INTERVAL};
 use super::scram::{Salt, lacks_keys};
 use crate::Authenticator;
 
@@ -58,7 +59,7 @@ impl ScramOffer {
             self.secret.get_or_init(|| format!("{}{sealed}", cluster.id));
             *lacking = Some(all_without_scram(directory).await?);
         }
-        let is_blocked = has_active(directory, lacking.get_or_insert_default()).await?;
+        let is_blocked = any_active_lacks_keys(directory, lacking.get_or_insert_default()).await?;
         self.is_enabled.store(!is_blocked, Ordering::Relaxed);
         Ok(true)
     }
@@ -66,14 +67,14 @@ impl ScramOffer {
 
 /// Whether an account in `lacking` is active and still lacks keys. Removes visited accounts that now have keys or no longer
 /// exist.
-async fn has_active(directory: &Directory, lacking: &mut Vec<AccountId>) -> Result<bool, Unavailable> {
-    for at in (0..lacking.len()).rev() {
-        let account = directory.account(lacking[at], Read::Local).await?;
+async fn any_active_lacks_keys(directory: &Directory, lacking: &mut Vec<AccountId>) -> Result<bool, Unavailable> {
+    for index in (0..lacking.len()).rev() {
+        let account = directory.account(lacking[index], Read::Local).await?;
         match account.filter(|account| lacks_keys(&account.credentials)) {
             Some(account) if account.state == AccountState::Active => return Ok(true),
             Some(_) => {}
             None => {
-                lacking.swap_remove(at);
+                lacking.swap_remove(index);
             }
         }
     }
@@ -81,13 +82,13 @@ async fn has_active(directory: &Directory, lacking: &mut Vec<AccountId>) -> Resu
 }
 
 async fn all_without_scram(directory: &Directory) -> Result<Vec<AccountId>, Unavailable> {
-    let (mut all, mut after) = (Vec::new(), None);
+    let (mut accounts, mut after) = (Vec::new(), None);
     loop {
         let (found, next) = without_scram(directory, after, Read::Local).await?;
-        all.extend(found.iter().map(|summary| summary.account));
+        accounts.extend(found.iter().map(|summary| summary.account));
         after = next;
         if after.is_none() {
-            return Ok(all);
+            return Ok(accounts);
         }
     }
 }
@@ -99,7 +100,7 @@ pub async fn without_scram(
     read: Read,
 ) -> Result<(Vec<AccountSummary>, Option<AccountId>), Unavailable> {
     let page = directory.accounts(after, read).await?;
-    let next = page.rows.last().filter(|_| page.more).map(|last| last.account);
+    let next = page.rows.last().filter(|_| page.has_more).map(|last| last.account);
     let mut found = Vec::new();
     for summary in page.rows {
         let account = directory.account(summary.account, Read::Local).await?;
@@ -113,16 +114,17 @@ pub async fn without_scram(
 /// The worker that keeps the node's [`ScramOffer`] up to date.
 pub struct ScramWatch(pub Arc<Authenticator>, pub Directory);
 
+#[async_trait]
 impl Worker for ScramWatch {
     const NAME: &'static str = "scram";
 
     async fn work(&self) {
         let (offer, directory, mut lacking) = (&self.0.scram, &self.1, None);
         while offer.refresh(directory, &mut lacking).await != Ok(true) {
-            sleep(SCRAM_FIRST_LOOK_EVERY).await;
+            sleep(SCRAM_STARTUP_CHECK_INTERVAL).await;
         }
         loop {
-            sleep(SCRAM_LOOK_EVERY).await;
+            sleep(SCRAM_CHECK_INTERVAL).await;
             if let Err(error) = offer.refresh(directory, &mut lacking).await {
                 tracing::debug!(%error, "failed to check whether SCRAM can be offered, will retry");
             }

@@ -5,7 +5,7 @@
 //! they arrive. A new password invalidates the entry at once, because the version changes. The account's state is not cached; it
 //! is checked each time.
 //!
-//! Invariants: there are at most [`SUCCESSES_MAX`] entries; they expire after [`SUCCESS_AGE`]; `order` holds them by age.
+//! Invariants: there are at most [`SUCCESS_CACHE_ENTRIES_MAX`] entries; they expire after [`SUCCESS_CACHE_TTL`]; `order` holds them by age.
 
 use std::collections::{HashMap, VecDeque};
 use std::time::Instant;
@@ -13,7 +13,7 @@ use std::time::Instant;
 use aws_lc_rs::hmac;
 use mail_model::{AccountId, Secret};
 
-use super::limits::{SUCCESS_AGE, SUCCESSES_MAX};
+use super::limits::{SUCCESS_CACHE_ENTRIES_MAX, SUCCESS_CACHE_TTL};
 
 /// The MAC of one verified password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -57,7 +57,7 @@ impl SuccessCache {
     /// Records a verified password. Later hits do not extend the entry's life, so each password is eventually hashed again.
     pub(super) fn insert(&mut self, entry: Entry, now: Instant) {
         while let Some((since, oldest)) = self.order.front()
-            && (!is_fresh(*since, now) || self.order.len() >= SUCCESSES_MAX)
+            && (!is_fresh(*since, now) || self.order.len() >= SUCCESS_CACHE_ENTRIES_MAX)
         {
             // An entry that was renewed stays until its later position in `order`.
             if self.entries.get(oldest) == Some(since) {
@@ -71,7 +71,7 @@ impl SuccessCache {
 }
 
 fn is_fresh(since: Instant, now: Instant) -> bool {
-    now.saturating_duration_since(since) < SUCCESS_AGE
+    now.saturating_duration_since(since) < SUCCESS_CACHE_TTL
 }
 
 #[cfg(test)]
@@ -98,9 +98,9 @@ mod tests {
         ] {
             assert!(!cache.contains(&other, now));
         }
-        let elsewhere = SuccessCache::new().expect("random");
+        let other_cache = SuccessCache::new().expect("random");
         assert_ne!(
-            elsewhere.entry(AccountId(1), 7, &secret("x")),
+            other_cache.entry(AccountId(1), 7, &secret("x")),
             entry,
             "two starts share a key"
         );
@@ -112,10 +112,10 @@ mod tests {
         let start = Instant::now();
         let entry = cache.entry(AccountId(1), 7, &secret("x"));
         cache.insert(entry, start);
-        assert!(cache.contains(&entry, start + SUCCESS_AGE - Duration::from_millis(1)));
-        assert!(!cache.contains(&entry, start + SUCCESS_AGE));
-        cache.insert(entry, start + SUCCESS_AGE);
-        assert!(cache.contains(&entry, start + SUCCESS_AGE));
+        assert!(cache.contains(&entry, start + SUCCESS_CACHE_TTL - Duration::from_millis(1)));
+        assert!(!cache.contains(&entry, start + SUCCESS_CACHE_TTL));
+        cache.insert(entry, start + SUCCESS_CACHE_TTL);
+        assert!(cache.contains(&entry, start + SUCCESS_CACHE_TTL));
         assert_eq!((cache.entries.len(), cache.order.len()), (1, 1));
     }
 
@@ -124,10 +124,13 @@ mod tests {
         let mut cache = SuccessCache::new().expect("random");
         let now = Instant::now();
         let entry = |cache: &SuccessCache, n: usize| cache.entry(AccountId(n as u64), 0, &secret("x"));
-        for n in 0..SUCCESSES_MAX + 10 {
+        for n in 0..SUCCESS_CACHE_ENTRIES_MAX + 10 {
             cache.insert(entry(&cache, n), now);
         }
-        assert_eq!((cache.entries.len(), cache.order.len()), (SUCCESSES_MAX, SUCCESSES_MAX));
+        assert_eq!(
+            (cache.entries.len(), cache.order.len()),
+            (SUCCESS_CACHE_ENTRIES_MAX, SUCCESS_CACHE_ENTRIES_MAX)
+        );
         assert!(!cache.contains(&entry(&cache, 9), now));
         assert!(cache.contains(&entry(&cache, 10), now));
     }

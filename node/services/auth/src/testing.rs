@@ -74,7 +74,10 @@ impl Authenticator {
     /// Waits until the background writes of earlier log-ins have finished.
     pub async fn wait_for_post_login_writes(&self) {
         let mut running = self.post_login_writes.running.subscribe();
-        running.wait_for(|running| running.is_empty()).await.expect("the sender is alive");
+        running
+            .wait_for(|running| running.is_empty())
+            .await
+            .expect("the sender is alive");
     }
 }
 
@@ -103,7 +106,7 @@ impl Cluster {
         cluster.change(bootstrap_command()).await;
         let domain = Domain::new("a.org").expect("a domain");
         cluster.change(AddDomain { domain }).await;
-        let account = cluster.add_unfinished("ann@a.org", password).await;
+        let account = cluster.add_inactive_account("ann@a.org", password).await;
         cluster.change(ActivateAccount { account }).await;
         cluster.ann = account;
         cluster
@@ -111,14 +114,20 @@ impl Cluster {
 
     async fn make_credentials(&self, password: &str) -> Vec<Credential> {
         let password = secret(password);
-        self.authenticator.make_credentials(&password).await.expect("hashing succeeds")
+        self.authenticator
+            .make_credentials(&password)
+            .await
+            .expect("hashing succeeds")
     }
 
     pub(super) async fn change(&self, command: impl Into<DirectoryCommand>) {
-        self.directory.change(command).await.expect("the directory accepts the command");
+        self.directory
+            .change(command)
+            .await
+            .expect("the directory accepts the command");
     }
 
-    pub(super) async fn add_unfinished(&self, name: &str, password: &str) -> AccountId {
+    pub(super) async fn add_inactive_account(&self, name: &str, password: &str) -> AccountId {
         let command = AddAccount {
             address: address(name),
             credentials: self.make_credentials(password).await,

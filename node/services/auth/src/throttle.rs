@@ -21,9 +21,9 @@ use net::client_network::ClientNetwork;
 
 use super::daily_counter::{DailyCounter, keep_higher_half};
 use super::limits::{
-    ACCOUNT_DAILY_FAILURES, ACCOUNT_DELAY_MAX, ACCOUNT_FAILURES_FREE, DELAY_FIRST, FAILURE_DECAY, FAILURES_MAX,
-    GUESSES_MAX, KNOWN_DELAY_MAX, KNOWN_GUESSES_MAX, METERS_MAX, NETWORK_DAILY_FAILURES, NETWORK_DELAY_MAX,
-    NETWORK_FAILURES_FREE, SUSPECT_GUESSES_MAX, WIDER_FACTOR,
+    ACCOUNT_DAILY_FAILURES, ACCOUNT_DELAY_MAX, ACCOUNT_FAILURES_FREE, FAILURE_DECAY, FAILURES_MAX, GUESSES_MAX,
+    INITIAL_DELAY, KNOWN_CLIENT_DELAY_MAX, KNOWN_GUESSES_MAX, METERS_MAX, NETWORK_DAILY_FAILURES, NETWORK_DELAY_MAX,
+    NETWORK_FAILURES_FREE, SUSPECT_GUESSES_MAX, WIDER_NETWORK_FACTOR,
 };
 
 /// The target of an attempt.
@@ -60,14 +60,14 @@ pub(super) struct Attempt {
 
 impl Attempt {
     /// Each network with its limit, given the limit of the narrowest one.
-    fn network_limits(&self, narrowest: u32) -> impl Iterator<Item = (ClientNetwork, u32)> {
-        let limits = (0..).map(move |size| narrowest * WIDER_FACTOR.pow(size));
+    fn network_limits(&self, narrowest_limit: u32) -> impl Iterator<Item = (ClientNetwork, u32)> {
+        let limits = (0..).map(move |size| narrowest_limit * WIDER_NETWORK_FACTOR.pow(size));
         self.networks.into_iter().zip(limits)
     }
 
     /// Calls `add` for each network, up to the first whose sum then exceeds its limit.
-    fn count(&self, narrowest: u32, mut add: impl FnMut(ClientNetwork) -> u32) {
-        for (network, limit) in self.network_limits(narrowest) {
+    fn count(&self, narrowest_limit: u32, mut add: impl FnMut(ClientNetwork) -> u32) {
+        for (network, limit) in self.network_limits(narrowest_limit) {
             if add(network) > limit {
                 break;
             }
@@ -104,7 +104,7 @@ impl Throttle {
             ACCOUNT_DELAY_MAX,
         );
         let max_delay = if attempt.is_known {
-            KNOWN_DELAY_MAX
+            KNOWN_CLIENT_DELAY_MAX
         } else {
             NETWORK_DELAY_MAX
         };
@@ -112,10 +112,10 @@ impl Throttle {
     }
 
     fn network_delay(&self, attempt: &Attempt, now: Instant) -> Duration {
-        let of = |(network, free)| delay(self.networks.level(&network, now), free, NETWORK_DELAY_MAX);
+        let delay_for = |(network, free)| delay(self.networks.level(&network, now), free, NETWORK_DELAY_MAX);
         attempt
             .network_limits(NETWORK_FAILURES_FREE)
-            .map(of)
+            .map(delay_for)
             .max()
             .unwrap_or_default()
     }
@@ -127,15 +127,15 @@ impl Throttle {
 
     /// Whether this network has used up today's guesses for this account.
     pub(super) fn is_blocked(&self, attempt: &Attempt, now: Instant) -> bool {
-        let is_used_up = |(network, most)| self.pairs_today.get(&(network, attempt.target), now) >= most;
+        let is_used_up = |(network, limit)| self.pairs_today.get(&(network, attempt.target), now) >= limit;
         if attempt.is_known {
             return is_used_up((attempt.networks[0], KNOWN_GUESSES_MAX));
         }
-        let is_over = |(network, most)| self.networks_today.get(&network, now) >= most;
+        let is_over = |(network, limit)| self.networks_today.get(&network, now) >= limit;
         let is_suspect = self.targets_today.get(&attempt.target, now) >= ACCOUNT_DAILY_FAILURES
             || attempt.network_limits(NETWORK_DAILY_FAILURES).any(is_over);
-        let most = if is_suspect { SUSPECT_GUESSES_MAX } else { GUESSES_MAX };
-        attempt.network_limits(most).any(is_used_up)
+        let limit = if is_suspect { SUSPECT_GUESSES_MAX } else { GUESSES_MAX };
+        attempt.network_limits(limit).any(is_used_up)
     }
 
     /// Counts a wrong password. Returns true once a day for an account under attack. A success never resets failures: otherwise
@@ -154,11 +154,11 @@ impl Throttle {
 }
 
 fn delay(level: u32, free: u32, max_delay: Duration) -> Duration {
-    let Some(over) = level.checked_sub(free + 1) else {
+    let Some(excess) = level.checked_sub(free + 1) else {
         return Duration::ZERO;
     };
-    let factor = 1u32.checked_shl(over).unwrap_or(u32::MAX);
-    DELAY_FIRST
+    let factor = 1u32.checked_shl(excess).unwrap_or(u32::MAX);
+    INITIAL_DELAY
         .checked_mul(factor)
         .map_or(max_delay, |delay| delay.min(max_delay))
 }
@@ -172,12 +172,12 @@ struct Meters<K> {
 struct Meter {
     failures: u32,
     /// When `failures` was last updated.
-    at: Instant,
+    updated_at: Instant,
 }
 
 impl Meter {
     fn level(&self, now: Instant) -> u32 {
-        let decayed = now.saturating_duration_since(self.at).as_secs() / FAILURE_DECAY.as_secs();
+        let decayed = now.saturating_duration_since(self.updated_at).as_secs() / FAILURE_DECAY.as_secs();
         self.failures.saturating_sub(u32::try_from(decayed).unwrap_or(u32::MAX))
     }
 }
@@ -199,22 +199,28 @@ impl<K: Copy + Eq + Hash> Meters<K> {
             keep_higher_half(&mut self.meters, |meter| meter.level(now));
         }
         let failures = self.level(&key, now).saturating_add(1).min(FAILURES_MAX);
-        self.meters.insert(key, Meter { failures, at: now });
+        self.meters.insert(
+            key,
+            Meter {
+                failures,
+                updated_at: now,
+            },
+        );
         failures
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::limits::TALLY_AGE;
+    use super::super::limits::DAILY_COUNTER_WINDOW;
     use super::*;
 
     const ANN: LoginTarget = LoginTarget::Account(AccountId(1), 1);
     const BOB: LoginTarget = LoginTarget::Account(AccountId(2), 1);
 
-    fn from(address: &str, target: LoginTarget) -> Attempt {
+    fn attempt_from(address: &str, target: LoginTarget) -> Attempt {
         Attempt {
-            networks: ClientNetwork::all_of(address.parse().expect("an address")),
+            networks: ClientNetwork::all_containing(address.parse().expect("an address")),
             target,
             guess: 0,
             is_known: false,
@@ -265,65 +271,68 @@ mod tests {
 
     #[test]
     fn delay_doubles_after_the_free_failures_and_decays() {
-        let (mut rig, home) = (Rig::new(), from("192.0.2.1", ANN));
-        let rising = [ACCOUNT_FAILURES_FREE, 1, 1, 1, 1, 1].map(|times| {
+        let (mut rig, home) = (Rig::new(), attempt_from("192.0.2.1", ANN));
+        let delays = [ACCOUNT_FAILURES_FREE, 1, 1, 1, 1, 1].map(|times| {
             rig.guess(home, times);
             rig.wait(home).unwrap().as_millis()
         });
-        assert_eq!(rising, [0, 250, 500, 1_000, 2_000, 2_000]);
+        assert_eq!(delays, [0, 250, 500, 1_000, 2_000, 2_000]);
         let later = |times| rig.throttle.delay(&home, rig.now + FAILURE_DECAY * times).as_millis();
         assert_eq!([3, 4, 5].map(later), [500, 250, 0]);
     }
 
     #[test]
     fn attacker_is_blocked_for_a_day_or_until_the_password_changes() {
-        let (mut rig, guesser) = (Rig::new(), from("192.0.2.1", ANN));
+        let (mut rig, guesser) = (Rig::new(), attempt_from("192.0.2.1", ANN));
         assert_eq!(rig.guess(guesser, 86_400), GUESSES_MAX);
-        assert!(rig.wait(from("192.0.2.1", BOB)).is_some(), "a neighbour");
-        assert_eq!(rig.wait(from("192.0.2.2", ANN)), Some(ACCOUNT_DELAY_MAX));
+        assert!(rig.wait(attempt_from("192.0.2.1", BOB)).is_some(), "a neighbour");
+        assert_eq!(rig.wait(attempt_from("192.0.2.2", ANN)), Some(ACCOUNT_DELAY_MAX));
         assert!(
-            rig.wait(from("192.0.2.1", LoginTarget::Account(AccountId(1), 2)))
+            rig.wait(attempt_from("192.0.2.1", LoginTarget::Account(AccountId(1), 2)))
                 .is_some()
         );
         assert_eq!(rig.guess(known(guesser), 86_400), KNOWN_GUESSES_MAX - GUESSES_MAX);
-        rig.now += TALLY_AGE;
+        rig.now += DAILY_COUNTER_WINDOW;
         assert_eq!(rig.wait(guesser), Some(Duration::ZERO));
     }
 
     #[test]
     fn a_site_with_many_networks_gains_little() {
         let mut rig = Rig::new();
-        let guesses = (0..1_000).map(|net| rig.guess(from(&format!("2001:db8:1:{net}::1"), ANN), 1));
-        assert_eq!(guesses.sum::<u32>(), WIDER_FACTOR * GUESSES_MAX);
-        assert_eq!(rig.wait(from("2001:db8:1:ffff::1", BOB)), Some(NETWORK_DELAY_MAX));
-        assert_eq!(rig.wait(from("2001:db8:2::1", BOB)), Some(Duration::ZERO));
+        let guesses = (0..1_000).map(|net| rig.guess(attempt_from(&format!("2001:db8:1:{net}::1"), ANN), 1));
+        assert_eq!(guesses.sum::<u32>(), WIDER_NETWORK_FACTOR * GUESSES_MAX);
+        assert_eq!(
+            rig.wait(attempt_from("2001:db8:1:ffff::1", BOB)),
+            Some(NETWORK_DELAY_MAX)
+        );
+        assert_eq!(rig.wait(attempt_from("2001:db8:2::1", BOB)), Some(Duration::ZERO));
     }
 
     #[test]
     fn distributed_guessing_is_limited_and_does_not_block_the_owner() {
-        let (mut rig, home) = (Rig::new(), from("192.0.2.1", ANN));
+        let (mut rig, home) = (Rig::new(), attempt_from("192.0.2.1", ANN));
         let guesses: Vec<_> = (0..200)
-            .map(|net| rig.guess(from(&format!("10.{net}.0.1"), ANN), 100))
+            .map(|net| rig.guess(attempt_from(&format!("10.{net}.0.1"), ANN), 100))
             .collect();
         assert_eq!(guesses.last(), Some(&SUSPECT_GUESSES_MAX));
         assert_eq!(rig.wait(home), Some(ACCOUNT_DELAY_MAX));
-        assert_eq!(rig.wait(known(home)), Some(KNOWN_DELAY_MAX));
-        assert_eq!(rig.wait(from("192.0.2.1", BOB)), Some(Duration::ZERO));
+        assert_eq!(rig.wait(known(home)), Some(KNOWN_CLIENT_DELAY_MAX));
+        assert_eq!(rig.wait(attempt_from("192.0.2.1", BOB)), Some(Duration::ZERO));
     }
 
     #[test]
     fn password_spraying_is_limited_and_evicts_no_counter() {
-        let (mut rig, bad) = (Rig::new(), |aim| from("203.0.113.1", aim));
+        let (mut rig, bad) = (Rig::new(), |target| attempt_from("203.0.113.1", target));
         rig.guess(bad(ANN), 10);
         for name in 0..METERS_MAX as u64 + 50 {
             rig.guess(bad(LoginTarget::Unknown(name)), 1);
         }
         assert!(rig.throttle.targets.meters.len() <= METERS_MAX);
         assert_eq!(rig.throttle.targets.level(&ANN, rig.now), 10);
-        let attempts = [bad(BOB), known(bad(BOB)), from("203.0.113.2", BOB)];
-        let standings = attempts.map(|attempt| rig.throttle.trust_level(&attempt, rig.now));
+        let attempts = [bad(BOB), known(bad(BOB)), attempt_from("203.0.113.2", BOB)];
+        let trust_levels = attempts.map(|attempt| rig.throttle.trust_level(&attempt, rig.now));
         assert_eq!(
-            standings,
+            trust_levels,
             [TrustLevel::Suspicious, TrustLevel::Known, TrustLevel::Neutral]
         );
         assert_eq!(rig.guess(bad(BOB), 100), SUSPECT_GUESSES_MAX);

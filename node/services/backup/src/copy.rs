@@ -5,14 +5,14 @@ use backup_archive::{ArchiveError, BaseStart, SegmentName, Writer};
 use mail_model::{GroupId, LogPosition};
 use replication::{BackupReadError, BackupReader, ShelfError, StateSnapshot};
 
-use super::limits::BASE_BLOBS_AT_ONCE;
+use super::limits::BASE_BLOB_BATCH_MAX;
 
 /// Why something was not archived.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum CopyError {
     /// Reading from the replica failed.
     #[error(transparent)]
-    Tap(#[from] BackupReadError),
+    Read(#[from] BackupReadError),
     /// Writing to the archive failed.
     #[error(transparent)]
     Archive(#[from] ArchiveError),
@@ -20,7 +20,7 @@ pub enum CopyError {
 
 impl From<ShelfError> for CopyError {
     fn from(error: ShelfError) -> Self {
-        Self::Tap(error.into())
+        Self::Read(error.into())
     }
 }
 
@@ -29,11 +29,11 @@ impl From<ShelfError> for CopyError {
 /// # Errors
 /// See [`CopyError`].
 pub async fn archive_entries(
-    tap: &BackupReader,
+    reader: &BackupReader,
     writer: &Writer,
     after: LogPosition,
 ) -> Result<Option<(LogPosition, u64)>, CopyError> {
-    let Some(next) = tap.entries_after(after, SEGMENT_BYTES).await? else {
+    let Some(next) = reader.entries_after(after, SEGMENT_BYTES).await? else {
         return Ok(None);
     };
     let name = SegmentName {
@@ -43,7 +43,7 @@ pub async fn archive_entries(
     };
     Ok(Some((
         next.last,
-        writer.segment(tap.group(), name, next.entries).await?,
+        writer.write_segment(reader.group(), name, next.entries).await?,
     )))
 }
 
@@ -53,7 +53,7 @@ pub async fn archive_entries(
 /// # Errors
 /// See [`CopyError`].
 pub async fn archive_base(
-    tap: &BackupReader,
+    reader: &BackupReader,
     writer: &Writer,
     mut state: StateSnapshot,
     groups: Vec<GroupId>,
@@ -61,13 +61,13 @@ pub async fn archive_base(
     progress: impl Fn(u64) + Sync,
 ) -> Result<u64, CopyError> {
     let start = BaseStart {
-        group: tap.group(),
+        group: reader.group(),
         position: state.position,
         level: state.level.clone(),
         groups,
         ends_gap,
     };
-    let mut base = writer.base(start, &|| progress(0)).await?;
+    let mut base = writer.begin_base(start, &|| progress(0)).await?;
     while let Some(rows) = state.next_rows().await? {
         base.add_rows(rows).await?;
         progress(base.added_bytes());
@@ -80,7 +80,7 @@ pub async fn archive_base(
         // snapshot.
         let records = match is_replica_unreachable {
             true => Err(BackupReadError::Unreachable(index)),
-            false => tap.blobs(&state, &[index]).await,
+            false => reader.blobs(&state, &[index]).await,
         };
         is_replica_unreachable = matches!(records, Err(BackupReadError::Unreachable(_)));
         let records = if is_replica_unreachable {
@@ -91,10 +91,12 @@ pub async fn archive_base(
         base.add_blobs(records).await?;
         progress(base.added_bytes());
     }
-    let mut left = &missing[..];
-    while !left.is_empty() {
-        let records = tap.blobs(&state, &left[..left.len().min(BASE_BLOBS_AT_ONCE)]).await?;
-        left = &left[records.len()..];
+    let mut remaining = &missing[..];
+    while !remaining.is_empty() {
+        let records = reader
+            .blobs(&state, &remaining[..remaining.len().min(BASE_BLOB_BATCH_MAX)])
+            .await?;
+        remaining = &remaining[records.len()..];
         base.add_blobs(records).await?;
         progress(base.added_bytes());
     }

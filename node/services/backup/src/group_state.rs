@@ -13,7 +13,7 @@ use tokio::time::Instant;
 
 use super::job::{BaseTask, Job, JobError, Task};
 use super::limits::{
-    BACKUP_BASE_RETRY_MAX, BACKUP_CLAIM_EVERY, BACKUP_CLAIM_LASTS, BACKUP_EVERY, BACKUP_LOG_RETRY_MAX,
+    BACKUP_BASE_RETRY_MAX, BACKUP_CHECK_INTERVAL, BACKUP_CLAIM_INTERVAL, BACKUP_CLAIM_TTL, BACKUP_LOG_RETRY_MAX,
 };
 use super::plan::{LogLoss, PlanInputs, WaitTimes};
 
@@ -39,7 +39,7 @@ pub(super) struct GroupState {
 pub(super) struct JobSlot {
     pub(super) job: Option<Job>,
     /// When the latest job began.
-    pub(super) began: Option<Instant>,
+    pub(super) started_at: Option<Instant>,
     waiting_since: Option<Instant>,
     failure: Option<Failure>,
 }
@@ -47,22 +47,22 @@ pub(super) struct JobSlot {
 struct Failure {
     text: String,
     run_ms: u64,
-    at: Instant,
-    pause: Duration,
+    failed_at: Instant,
+    backoff: Duration,
 }
 
 impl JobSlot {
     /// Collects the job's progress. If the job found entries missing, returns the reason and the position.
     fn collect(
         &mut self,
-        taps: &[BackupReader],
+        readers: &[BackupReader],
         written: &mut GroupBackup,
-        pause_max: Duration,
+        backoff_max: Duration,
     ) -> Option<(LogLoss, LogPosition)> {
         let job = self.job.take()?;
         let progress = job.progress();
         written.advance(progress.archived, progress.base);
-        let runs_here = |id| taps.iter().any(|tap| tap.replica() == id);
+        let runs_here = |id| readers.iter().any(|reader| reader.replica() == id);
         match progress.outcome {
             _ if !job.replicas.iter().copied().all(runs_here) => {}
             None => self.job = Some(job),
@@ -74,12 +74,15 @@ impl JobSlot {
             Some(Err(JobError::Failed(mut text))) => {
                 tracing::debug!(text, "backup job failed");
                 text.truncate(text.floor_char_boundary(BACKUP_ERROR_BYTES_MAX));
-                let pause = self.failure.as_ref().map(|before| pause_max.min(2 * before.pause));
+                let pause = self
+                    .failure
+                    .as_ref()
+                    .map(|previous| backoff_max.min(2 * previous.backoff));
                 self.failure = Some(Failure {
                     text,
                     run_ms: job.run_ms,
-                    at: Instant::now(),
-                    pause: pause.unwrap_or(BACKUP_EVERY),
+                    failed_at: Instant::now(),
+                    backoff: pause.unwrap_or(BACKUP_CHECK_INTERVAL),
                 });
             }
         }
@@ -96,19 +99,22 @@ impl JobSlot {
         match &self.failure {
             _ if self.job.is_some() => None,
             None => wanted,
-            Some(failure) if failure.run_ms == run_ms && failure.at.elapsed() < failure.pause => None,
+            Some(failure) if failure.run_ms == run_ms && failure.failed_at.elapsed() < failure.backoff => None,
             Some(_) => wanted.or(Some(Task::Probe)),
         }
     }
 
     /// Reports only repeated failures, because a shelf that closes causes a single one.
     fn error(&self) -> Option<(u64, String)> {
-        let repeated = self.failure.as_ref().filter(|failure| failure.pause > BACKUP_EVERY);
+        let repeated = self
+            .failure
+            .as_ref()
+            .filter(|failure| failure.backoff > BACKUP_CHECK_INTERVAL);
         repeated.map(|failure| (failure.run_ms, failure.text.clone()))
     }
 
-    fn since_began(&self) -> Duration {
-        let began = self.began.filter(|_| self.failure.is_none());
+    fn time_since_start(&self) -> Duration {
+        let began = self.started_at.filter(|_| self.failure.is_none());
         began.map_or(Duration::MAX, |began| began.elapsed())
     }
 }
@@ -118,12 +124,12 @@ impl GroupState {
     pub(super) fn update(
         &mut self,
         (state, group): (&BackupState, GroupId),
-        (node, taps): (NodeId, &[BackupReader]),
+        (node, readers): (NodeId, &[BackupReader]),
         now_ms: u64,
     ) -> [Option<Task>; 2] {
-        let of_log = self.log.collect(taps, &mut self.written, BACKUP_LOG_RETRY_MAX);
-        let of_base = self.base.collect(taps, &mut self.written, BACKUP_BASE_RETRY_MAX);
-        let (Some(tap), Some(row)) = (taps.first(), state.groups.get(&group)) else {
+        let log_loss = self.log.collect(readers, &mut self.written, BACKUP_LOG_RETRY_MAX);
+        let base_loss = self.base.collect(readers, &mut self.written, BACKUP_BASE_RETRY_MAX);
+        let (Some(reader), Some(row)) = (readers.first(), state.groups.get(&group)) else {
             let written = std::mem::take(&mut self.written);
             *self = Self {
                 written,
@@ -132,7 +138,7 @@ impl GroupState {
             return [None, None];
         };
         let row = self.with_written(row);
-        let found = of_log.or(of_base).map(|(lost, end)| (lost, end, Instant::now()));
+        let found = log_loss.or(base_loss).map(|(lost, end)| (lost, end, Instant::now()));
         self.lost_position = found
             .or(self.lost_position)
             .filter(|(_, end, _)| Some(*end) == row.archived);
@@ -140,41 +146,41 @@ impl GroupState {
             // While the destination rejects writes, do not hand over to another node.
             *since = Instant::now();
         }
-        let facts = PlanInputs {
+        let inputs = PlanInputs {
             backup: &state.backup,
             row: &row,
             reports: (group == GroupId::SYSTEM).then_some(state.reports),
             node,
-            rank: tap.rank(),
-            is_alone: tap.is_single_node(),
-            applied: tap.applied(),
-            has_new_replica: self.has_new_replica(taps, &row),
-            level: tap.level(),
-            lost: self.lost_position.map(|(lost, _, since)| (lost, since.elapsed())),
+            rank: reader.rank(),
+            is_single_node: reader.is_single_node(),
+            applied: reader.applied(),
+            has_new_replica: self.has_new_replica(readers, &row),
+            level: reader.level(),
+            log_loss: self.lost_position.map(|(lost, _, since)| (lost, since.elapsed())),
         };
         let has_moved = std::mem::replace(&mut self.last_archived, row.archived) != row.archived;
-        self.behind_since_ms = facts.has_entries().then(|| self.behind_since_ms.unwrap_or(now_ms));
+        self.behind_since_ms = inputs.has_entries().then(|| self.behind_since_ms.unwrap_or(now_ms));
         let waited = WaitTimes {
-            log: self.log.time_waited(facts.has_entries() && !has_moved),
-            base: self.base.time_waited(facts.is_base_due() && !facts.is_claimed()),
-            since_log: self.log.since_began(),
+            log: self.log.time_waited(inputs.has_entries() && !has_moved),
+            base: self.base.time_waited(inputs.is_base_due() && !inputs.is_claimed()),
+            since_log: self.log.time_since_start(),
         };
-        let is_needed = facts.is_base_due() || facts.accepts_gap();
+        let is_needed = inputs.is_base_due() || inputs.accepts_gap();
         self.base
             .job
             .take_if(|job| !is_needed && !job.is_probe && !job.progress().has_resumed);
 
         let base_writes_log = self.base.job.as_ref().is_some_and(|job| job.progress().writes_log);
         let (log, is_retry) = (
-            row.archived.filter(|_| facts.wants_log(waited)),
+            row.archived.filter(|_| inputs.wants_log(waited)),
             self.log.failure.is_some(),
         );
         let log = log.map(|after| Task::Log { after, is_retry });
-        let base = (facts.wants_base(waited) && self.base.since_began() >= BACKUP_EVERY).then(|| {
+        let base = (inputs.wants_base(waited) && self.base.time_since_start() >= BACKUP_CHECK_INTERVAL).then(|| {
             Task::Base(Box::new(BaseTask {
                 row: row.clone(),
                 groups: state.groups.keys().copied().collect(),
-                accepts_gap: facts.accepts_gap(),
+                accepts_gap: inputs.accepts_gap(),
             }))
         });
         let run_ms = state.backup.run_ms;
@@ -184,13 +190,18 @@ impl GroupState {
     }
 
     /// See [`PlanInputs::has_new_replica`]. `readers` must not be empty.
-    fn has_new_replica(&mut self, taps: &[BackupReader], row: &GroupBackup) -> bool {
-        let ((known, arrived_at), applied) = (&mut self.replicas, taps[0].applied());
-        let now = Vec::from_iter(taps.iter().filter(|tap| tap.applied().0 > 0).map(BackupReader::replica));
-        if now.iter().any(|replica| !known.contains(replica)) {
+    fn has_new_replica(&mut self, readers: &[BackupReader], row: &GroupBackup) -> bool {
+        let ((known_replicas, arrived_at), applied) = (&mut self.replicas, readers[0].applied());
+        let current_replicas = Vec::from_iter(
+            readers
+                .iter()
+                .filter(|reader| reader.applied().0 > 0)
+                .map(BackupReader::replica),
+        );
+        if current_replicas.iter().any(|replica| !known_replicas.contains(replica)) {
             *arrived_at = applied;
         }
-        *known = now;
+        *known_replicas = current_replicas;
         row.archived.is_some_and(|position| position.entry.index < *arrived_at) && *arrived_at <= applied
     }
 
@@ -214,25 +225,25 @@ impl GroupState {
     /// Returns the update for the directory, if the group's row is out of date.
     pub(super) fn pending_update(&self, row: &GroupBackup, node: NodeId, now_ms: u64) -> Option<BackupProgress> {
         let job = self.base.job.as_ref();
-        let running = job.filter(|job| !job.is_probe && job.began.elapsed() >= BACKUP_EVERY);
+        let running = job.filter(|job| !job.is_probe && job.started_at.elapsed() >= BACKUP_CHECK_INTERVAL);
         let running = running
             .map(Job::progress)
-            .filter(|it| it.last_progress.elapsed() < BACKUP_CLAIM_LASTS);
+            .filter(|it| it.last_progress.elapsed() < BACKUP_CLAIM_TTL);
         let update = BackupProgress {
             archived: self.written.archived,
             base: self.written.base,
             running_bytes: running.map(|it| it.added_bytes),
             error: self.error(),
         };
-        let has_claim_changed = match (row.running, update.running_bytes) {
-            (None, own) => own.is_some(),
-            (Some(reported), own) => {
+        let has_claim_changed = match (row.running_base, update.running_bytes) {
+            (None, local_value) => local_value.is_some(),
+            (Some(reported), local_value) => {
                 let age = Duration::from_millis(now_ms.saturating_sub(reported.reported_ms));
-                reported.node == node && (own.is_none() || age >= BACKUP_CLAIM_EVERY)
+                reported.node == node && (local_value.is_none() || age >= BACKUP_CLAIM_INTERVAL)
             }
         };
         let has_error_changed = match (&row.error, &update.error) {
-            (None, own) => own.is_some(),
+            (None, local_value) => local_value.is_some(),
             (Some(reported), None) => reported.node == node,
             (Some(reported), Some((run_ms, _))) => reported.run_ms < *run_ms,
         };

@@ -19,7 +19,7 @@ use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep, timeout};
 use tokio_util::task::AbortOnDropHandle;
 
-use super::limits::{BACKUP_CATCH_UP_WITHIN, BACKUP_PAUSE};
+use super::limits::{BACKUP_CATCH_UP_TIMEOUT, BACKUP_CHECK_INTERVAL_MIN};
 use super::plan::LogLoss;
 use super::{CopyError, Target, archive_base, archive_entries};
 
@@ -68,7 +68,7 @@ impl From<CopyError> for JobError {
     fn from(error: CopyError) -> Self {
         match error {
             CopyError::Archive(error) => error.into(),
-            CopyError::Tap(error) => Self::Failed(error.to_string()),
+            CopyError::Read(error) => Self::Failed(error.to_string()),
         }
     }
 }
@@ -101,7 +101,7 @@ pub(super) struct Progress {
 
 /// A running task. Dropping it aborts the task and releases its replicas.
 pub(super) struct Job {
-    pub(super) began: Instant,
+    pub(super) started_at: Instant,
     /// The latest run when the job started.
     pub(super) run_ms: u64,
     pub(super) is_probe: bool,
@@ -112,7 +112,7 @@ pub(super) struct Job {
 
 impl Job {
     /// `readers` are this node's replicas of one group, ordered by rank. There must be at least one.
-    pub(super) fn start(context: Arc<JobContext>, taps: Vec<BackupReader>, run_ms: u64, task: Task) -> Self {
+    pub(super) fn start(context: Arc<JobContext>, readers: Vec<BackupReader>, run_ms: u64, task: Task) -> Self {
         let (began, is_probe) = (Instant::now(), matches!(task, Task::Probe));
         let (sender, progress) = watch::channel(Progress {
             archived: None,
@@ -123,20 +123,20 @@ impl Job {
             last_progress: began,
             outcome: None,
         });
-        let replicas = taps.iter().map(BackupReader::replica).collect();
-        let work = JobRunner {
+        let replicas = readers.iter().map(BackupReader::replica).collect();
+        let runner = JobRunner {
             context,
-            taps,
+            readers,
             run_ms,
             progress: sender,
         };
         let task = AbortOnDropHandle::new(tokio::spawn(async move {
-            let outcome = Box::pin(work.run(task)).await;
-            work.update_progress(|progress| progress.outcome = Some(outcome));
-            work.context.ended.notify_one();
+            let outcome = Box::pin(runner.run(task)).await;
+            runner.update_progress(|progress| progress.outcome = Some(outcome));
+            runner.context.ended.notify_one();
         }));
         Self {
-            began,
+            started_at: began,
             run_ms,
             is_probe,
             replicas,
@@ -157,7 +157,7 @@ impl Job {
 
 struct JobRunner {
     context: Arc<JobContext>,
-    taps: Vec<BackupReader>,
+    readers: Vec<BackupReader>,
     run_ms: u64,
     progress: watch::Sender<Progress>,
 }
@@ -173,7 +173,7 @@ impl JobRunner {
             Task::Probe => Ok(target.verify_writable().await?),
             Task::Base(task) => self.write_base(target, *task).await,
             Task::Log { after, is_retry } => {
-                let (writer, applied) = (target.writer().await?.1, self.taps[0].applied());
+                let (writer, applied) = (target.writer().await?.1, self.readers[0].applied());
                 let outcome = self
                     .archive_log(&writer, after, |last| last.entry.index >= applied)
                     .await;
@@ -188,7 +188,7 @@ impl JobRunner {
     /// Records in the archive that the log of this group ends early. If the cluster is lost now, nothing else shows that.
     async fn record_stall(&self, writer: &Writer, after: LogPosition) {
         let end = self.progress.borrow().archived.unwrap_or(after);
-        if let Err(error) = writer.record_stall(self.taps[0].group(), end).await {
+        if let Err(error) = writer.record_stall(self.readers[0].group(), end).await {
             tracing::debug!(%error, "failed to record a stalled log in the archive, will retry");
         }
     }
@@ -207,9 +207,9 @@ impl JobRunner {
         mut after: LogPosition,
         is_done: impl Fn(LogPosition) -> bool,
     ) -> Result<(), JobError> {
-        let mut taps = self.taps.iter().peekable();
-        while let Some(&tap) = taps.peek() {
-            match archive_entries(tap, writer, after).await {
+        let mut taps = self.readers.iter().peekable();
+        while let Some(&reader) = taps.peek() {
+            match archive_entries(reader, writer, after).await {
                 Ok(None) => return Ok(()),
                 Ok(Some((last, bytes))) => {
                     after = last;
@@ -218,8 +218,8 @@ impl JobRunner {
                         return Ok(());
                     }
                 }
-                Err(CopyError::Tap(BackupReadError::Purged)) => _ = taps.next(),
-                Err(CopyError::Tap(BackupReadError::Recovered)) => {
+                Err(CopyError::Read(BackupReadError::Purged)) => _ = taps.next(),
+                Err(CopyError::Read(BackupReadError::Recovered)) => {
                     return Err(JobError::Lost(LogLoss::Recovered, after));
                 }
                 Err(error) => return Err(error.into()),
@@ -229,11 +229,11 @@ impl JobRunner {
     }
 
     async fn write_base(&self, target: &Target, task: BaseTask) -> Result<(), JobError> {
-        let (tap, row, began_ms) = (&self.taps[0], &task.row, now_ms());
+        let (reader, row, began_ms) = (&self.readers[0], &task.row, now_ms());
         let (archive, writer) = target.writer().await?;
         // If the cluster has written this archive before, continue at its end.
         let after = match row.archived {
-            None => archive.history(tap.group()).await?.latest(),
+            None => archive.history(reader.group()).await?.latest(),
             known => known,
         };
         // This also rewrites a lost copy of the label. While the destination rejects writes, a new entry or a gap is pointless.
@@ -250,7 +250,7 @@ impl JobRunner {
                 {
                     Some(Some((lost, end)))
                 }
-                Err(stop) => return Err(stop),
+                Err(error) => return Err(error),
             },
         };
         if let Some(gap) = log_break
@@ -263,7 +263,8 @@ impl JobRunner {
         let ends_gap = row.has_open_gap() || log_break.flatten().is_some();
         let report_progress = |bytes| self.update_progress(|it| it.added_bytes = log_bytes + bytes);
         let base = BackupBase {
-            added_bytes: log_bytes + archive_base(tap, &writer, state, task.groups, ends_gap, report_progress).await?,
+            added_bytes: log_bytes
+                + archive_base(reader, &writer, state, task.groups, ends_gap, report_progress).await?,
             position,
             level,
             run_ms: self.run_ms,
@@ -275,25 +276,27 @@ impl JobRunner {
 
     /// Freezes a state that has all writes acknowledged so far. Without a leader, it uses this replica's state as it is.
     async fn freeze(&self, row: &GroupBackup) -> Result<StateSnapshot, JobError> {
-        let (tap, replicator) = (&self.taps[0], &self.context.local.replicator);
+        let (reader, replicator) = (&self.readers[0], &self.context.local.replicator);
         let behind = || JobError::Failed("the replica here is behind its group".to_owned());
         // A base snapshot is named by its position, and no file can be replaced. So an idle group needs a new position for a new
         // snapshot.
-        if !replicator.propose_noop(tap.group(), BACKUP_CATCH_UP_WITHIN).await {
-            tracing::debug!(group = %tap.group(), "failed to append an empty entry before a base");
+        if !replicator.propose_noop(reader.group(), BACKUP_CATCH_UP_TIMEOUT).await {
+            tracing::debug!(group = %reader.group(), "failed to append an empty entry before a base");
         }
-        if let Ok(token) = replicator.read_index(tap.group(), BACKUP_CATCH_UP_WITHIN).await {
+        if let Ok(token) = replicator.read_index(reader.group(), BACKUP_CATCH_UP_TIMEOUT).await {
             let caught_up = async {
-                while tap.applied().0 < token.0 {
-                    sleep(BACKUP_PAUSE).await;
+                while reader.applied().0 < token.0 {
+                    sleep(BACKUP_CHECK_INTERVAL_MIN).await;
                 }
             };
-            timeout(BACKUP_CATCH_UP_WITHIN, caught_up).await.map_err(|_| behind())?;
+            timeout(BACKUP_CATCH_UP_TIMEOUT, caught_up)
+                .await
+                .map_err(|_| behind())?;
         }
-        let least = row.needs_base.max(row.base.map(|base| base.position.entry));
-        let state = tap.snapshot().await.map_err(CopyError::from)?;
+        let min_entry = row.needs_base.max(row.base.map(|base| base.position.entry));
+        let state = reader.snapshot().await.map_err(CopyError::from)?;
         state
-            .filter(|state| Some(state.position.entry) >= least)
+            .filter(|state| Some(state.position.entry) >= min_entry)
             .ok_or_else(behind)
     }
 
@@ -304,12 +307,12 @@ impl JobRunner {
         row: &GroupBackup,
         at: LogPosition,
     ) -> Result<bool, JobError> {
-        let group = self.taps[0].group();
+        let group = self.readers[0].group();
         let command = ResumeBackupLog {
             epoch_ms: self.context.epoch_ms,
             group,
             after: gap.map(|(_, end)| end),
-            at,
+            resume_position: at,
         };
         self.update_progress(|it| it.has_resumed = true);
         match self.context.directory.change(command).await {

@@ -30,7 +30,7 @@ pub use self::restore::{Job, LiveArchive, Restores};
 pub use self::schedule::{BackupScheduler, next_run_ms};
 pub use self::seed::Seeder;
 pub use self::survey::survey;
-pub use self::target::{Target, configured, wrappers};
+pub use self::target::{Target, configured_destination, load_wrapping_keys};
 pub use self::worker::BackupWorker;
 
 /// The latest state of the backup that this node has seen.
@@ -38,8 +38,8 @@ pub type BackupStatus = watch::Sender<Arc<BackupSnapshot>>;
 
 /// Shortens a header field to one line for a report.
 pub fn one_line(text: &str) -> String {
-    let letters = text.chars().take(DELETED_TEXT_CHARS_MAX);
-    letters
+    let chars = text.chars().take(DELETED_TEXT_CHARS_MAX);
+    chars
         .map(|letter| if letter.is_whitespace() { ' ' } else { letter })
         .collect()
 }

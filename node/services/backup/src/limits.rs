@@ -6,94 +6,103 @@ use cluster_directory::limits::BACKUP_ERROR_BYTES_MAX;
 use replication::limits::PAYLOAD_BYTES_MAX;
 
 /// Interval at which a node checks the backup of its groups. Also the initial backoff after a failure.
-pub const BACKUP_EVERY: Duration = Duration::from_secs(1);
+pub const BACKUP_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Minimum interval between two such checks.
-pub const BACKUP_PAUSE: Duration = Duration::from_millis(25);
+pub const BACKUP_CHECK_INTERVAL_MIN: Duration = Duration::from_millis(25);
 /// Minimum interval between two reports of a node to the directory.
-pub const BACKUP_REPORT_EVERY: Duration = Duration::from_millis(500);
+pub const BACKUP_REPORT_INTERVAL: Duration = Duration::from_millis(500);
 /// Groups per report.
-pub const BACKUP_NEWS_AT_ONCE: usize = 256;
+pub const BACKUP_REPORT_BATCH_MAX: usize = 256;
 /// Interval at which the schedule is checked.
-pub const BACKUP_SCHEDULE_EVERY: Duration = Duration::from_secs(5);
+pub const BACKUP_SCHEDULE_INTERVAL: Duration = Duration::from_secs(5);
 /// Base snapshots that a node writes concurrently.
-pub const BACKUP_BASES_AT_ONCE: usize = 2;
+pub const BACKUP_BASE_CONCURRENCY: usize = 2;
 /// Groups whose log a node archives at once. It has one segment of each in memory.
-pub const BACKUP_LOGS_AT_ONCE: usize = 4;
+pub const BACKUP_LOG_CONCURRENCY: usize = 4;
 /// A backlog of this many entries in a group is archived immediately, regardless of the schedule.
-pub const BACKUP_ENTRIES_HURRY: u64 = 2_000;
+pub const BACKUP_BACKLOG_ENTRIES_MAX: u64 = 2_000;
 /// How long each replica waits for the one ranked before it to do due work.
-pub const BACKUP_TAKE_OVER: Duration = Duration::from_secs(10);
+pub const BACKUP_TAKEOVER_DELAY: Duration = Duration::from_secs(10);
 /// Number of replicas that take over one after the other. Lower-ranked replicas take over at the same time as the last of these.
 pub const BACKUP_RANKS_MAX: usize = 5;
 /// How much longer a replica without the needed log waits before it leaves a gap, while another node reports an error.
-pub const BACKUP_GAP_DEFERRED: Duration = Duration::from_secs(3_600);
+pub const BACKUP_GAP_DELAY: Duration = Duration::from_secs(3_600);
 /// Interval at which a node reports a base snapshot in progress, which renews its claim.
-pub const BACKUP_CLAIM_EVERY: Duration = Duration::from_secs(2);
+pub const BACKUP_CLAIM_INTERVAL: Duration = Duration::from_secs(2);
 /// How long other nodes leave a base snapshot to the node that last reported it.
-pub const BACKUP_CLAIM_LASTS: Duration = Duration::from_secs(60);
+pub const BACKUP_CLAIM_TTL: Duration = Duration::from_secs(60);
 /// Timeout of a base snapshot job for reading the group's latest position, and again for its replica to reach that position.
-pub const BACKUP_CATCH_UP_WITHIN: Duration = Duration::from_secs(5);
+pub const BACKUP_CATCH_UP_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum backoff after archiving a group's log failed.
 pub const BACKUP_LOG_RETRY_MAX: Duration = Duration::from_secs(30);
 /// Maximum backoff after a base snapshot failed. Each attempt reads the group's rows again.
 pub const BACKUP_BASE_RETRY_MAX: Duration = Duration::from_secs(300);
 /// How long an administrator's call waits for the backup destination.
-pub const BACKUP_REACHED_WITHIN: Duration = Duration::from_secs(90);
+pub const BACKUP_DESTINATION_TIMEOUT: Duration = Duration::from_secs(90);
 /// Interval at which a node reads the latest base snapshot of a group back from the archive.
-pub const BACKUP_READBACK_EVERY: Duration = Duration::from_secs(3_600);
+pub const BACKUP_READBACK_INTERVAL: Duration = Duration::from_secs(3_600);
 /// Retry interval after a failed readback.
-pub const BACKUP_READBACK_RETRY: Duration = Duration::from_secs(10);
+pub const BACKUP_READBACK_RETRY_DELAY: Duration = Duration::from_secs(10);
 /// Base snapshots that a node reads back concurrently.
-pub const BACKUP_READBACKS_AT_ONCE: usize = 4;
+pub const BACKUP_READBACK_CONCURRENCY: usize = 4;
 /// How long a backup status request waits for the node to read new base snapshots back.
 pub const BACKUP_READBACK_TIMEOUT: Duration = Duration::from_secs(2);
 /// How far the archived log may lag behind its schedule before the status reports a problem.
-pub const BACKUP_LOG_LATE: Duration = Duration::from_secs(300);
+pub const BACKUP_LOG_LAG_MAX: Duration = Duration::from_secs(300);
 /// How far the base snapshots of a run may lag behind the schedule before the status reports a problem.
-pub const BACKUP_RUN_LATE: Duration = Duration::from_secs(86_400);
+pub const BACKUP_RUN_LAG_MAX: Duration = Duration::from_secs(86_400);
 
-const _: () = assert!(BACKUP_CLAIM_EVERY.as_secs() + BACKUP_EVERY.as_secs() < BACKUP_TAKE_OVER.as_secs());
-const _: () = assert!(BACKUP_LOG_RETRY_MAX.as_secs() <= BACKUP_TAKE_OVER.as_secs() * BACKUP_RANKS_MAX as u64);
-const _: () = assert!(BACKUP_NEWS_AT_ONCE * (BACKUP_ERROR_BYTES_MAX + 256) < PAYLOAD_BYTES_MAX);
+const _: () =
+    assert!(BACKUP_CLAIM_INTERVAL.as_secs() + BACKUP_CHECK_INTERVAL.as_secs() < BACKUP_TAKEOVER_DELAY.as_secs());
+const _: () = assert!(BACKUP_LOG_RETRY_MAX.as_secs() <= BACKUP_TAKEOVER_DELAY.as_secs() * BACKUP_RANKS_MAX as u64);
+const _: () = assert!(BACKUP_REPORT_BATCH_MAX * (BACKUP_ERROR_BYTES_MAX + 256) < PAYLOAD_BYTES_MAX);
 
 /// Blobs that a base snapshot job requests from a replica in one batch. The replica returns about one mebibyte.
-pub const BASE_BLOBS_AT_ONCE: usize = 1_024;
+pub const BASE_BLOB_BATCH_MAX: usize = 1_024;
 /// Segments that a restore reads ahead of the one that it applies.
-pub const SEGMENTS_AHEAD: usize = 4;
+pub const SEGMENT_READAHEAD: usize = 4;
 /// Blobs that a check or a new cluster reads from a backup in one step: 64 MiB at most.
-pub const SEED_BLOBS_AT_ONCE: usize = 256;
+pub const SEED_BLOB_BATCH_MAX: usize = 256;
 /// Blob batches that are read concurrently.
-pub const SEED_READS_AT_ONCE: usize = 4;
+pub const SEED_READ_CONCURRENCY: usize = 4;
 /// How long a restore waits for its scratch database to close, before it removes the files.
-pub const SCRATCH_CLOSED_WITHIN: Duration = Duration::from_secs(30);
+pub const SCRATCH_CLOSE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Interval at which a restore checks the free space on the disk of its scratch database.
-pub const SCRATCH_LOOKED_AT_EVERY: Duration = Duration::from_millis(250);
+pub const SCRATCH_SPACE_CHECK_INTERVAL: Duration = Duration::from_millis(250);
 /// How often a restore asks the nodes of a group how full their shelves are.
 pub const RESTORE_SPACE_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a restore waits for the nodes to report their free space.
 pub const RESTORE_SPACE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Time after which those answers include what a restore has written.
 pub const RESTORE_SPACE_DELAY: Duration = Duration::from_secs(3);
-const _: () = assert!(RESTORE_SPACE_DELAY.as_millis() > membership::limits::SPACE_EVERY.as_millis());
+const _: () = assert!(RESTORE_SPACE_DELAY.as_millis() > membership::limits::SPACE_CHECK_INTERVAL.as_millis());
 /// Restore jobs per node: one runs, and the others wait.
 pub const RESTORE_JOBS_MAX: usize = 16;
 /// A restore is cancelled when the tool has not polled it for this long.
-pub const RESTORE_UNASKED_FOR: Duration = Duration::from_secs(30);
+pub const RESTORE_POLL_TIMEOUT: Duration = Duration::from_secs(30);
 /// A restore report includes no further account once it has this many folders.
 pub const RESTORED_FOLDERS_PER_REPLY: usize = 1_000;
 /// Messages with missing bodies that a restore or check lists per account or group. It counts all of them.
-pub const LACKING_NAMED_MAX: usize = 100;
+pub const MISSING_BODIES_LISTED_MAX: usize = 100;
 /// Bytes of the cache of the scratch databases of a check by replay.
 pub const REPLAY_CACHE_BYTES: usize = 64 << 20;
 
 mail_model::limits_table!("node: backup":
-    SCRATCH_LOOKED_AT_EVERY, RESTORE_JOBS_MAX, RESTORE_UNASKED_FOR, RESTORED_FOLDERS_PER_REPLY, LACKING_NAMED_MAX,
-    RESTORE_SPACE_INTERVAL, RESTORE_SPACE_TIMEOUT, RESTORE_SPACE_DELAY,
-    REPLAY_CACHE_BYTES,
-    BACKUP_EVERY, BACKUP_PAUSE, BACKUP_REPORT_EVERY, BACKUP_NEWS_AT_ONCE, BACKUP_SCHEDULE_EVERY, BACKUP_BASES_AT_ONCE,
-    BACKUP_LOGS_AT_ONCE, BACKUP_ENTRIES_HURRY, BACKUP_TAKE_OVER, BACKUP_RANKS_MAX, BACKUP_GAP_DEFERRED, BACKUP_CLAIM_EVERY,
-    BACKUP_CLAIM_LASTS, BACKUP_CATCH_UP_WITHIN, BACKUP_LOG_RETRY_MAX, BACKUP_BASE_RETRY_MAX,
-    BACKUP_REACHED_WITHIN, BACKUP_LOG_LATE, BACKUP_RUN_LATE,
-    BACKUP_READBACK_EVERY, BACKUP_READBACK_RETRY, BACKUP_READBACKS_AT_ONCE, BACKUP_READBACK_TIMEOUT,
-    BASE_BLOBS_AT_ONCE, SEGMENTS_AHEAD, SEED_BLOBS_AT_ONCE, SEED_READS_AT_ONCE, SCRATCH_CLOSED_WITHIN,
+    SCRATCH_SPACE_CHECK_INTERVAL as "SCRATCH_LOOKED_AT_EVERY", RESTORE_JOBS_MAX,
+    RESTORE_POLL_TIMEOUT as "RESTORE_UNASKED_FOR", RESTORED_FOLDERS_PER_REPLY,
+    MISSING_BODIES_LISTED_MAX as "LACKING_NAMED_MAX", RESTORE_SPACE_INTERVAL, RESTORE_SPACE_TIMEOUT,
+    RESTORE_SPACE_DELAY, REPLAY_CACHE_BYTES, BACKUP_CHECK_INTERVAL as "BACKUP_EVERY",
+    BACKUP_CHECK_INTERVAL_MIN as "BACKUP_PAUSE", BACKUP_REPORT_INTERVAL as "BACKUP_REPORT_EVERY",
+    BACKUP_REPORT_BATCH_MAX as "BACKUP_NEWS_AT_ONCE", BACKUP_SCHEDULE_INTERVAL as "BACKUP_SCHEDULE_EVERY",
+    BACKUP_BASE_CONCURRENCY as "BACKUP_BASES_AT_ONCE", BACKUP_LOG_CONCURRENCY as "BACKUP_LOGS_AT_ONCE",
+    BACKUP_BACKLOG_ENTRIES_MAX as "BACKUP_ENTRIES_HURRY", BACKUP_TAKEOVER_DELAY as "BACKUP_TAKE_OVER", BACKUP_RANKS_MAX,
+    BACKUP_GAP_DELAY as "BACKUP_GAP_DEFERRED", BACKUP_CLAIM_INTERVAL as "BACKUP_CLAIM_EVERY",
+    BACKUP_CLAIM_TTL as "BACKUP_CLAIM_LASTS", BACKUP_CATCH_UP_TIMEOUT as "BACKUP_CATCH_UP_WITHIN", BACKUP_LOG_RETRY_MAX,
+    BACKUP_BASE_RETRY_MAX, BACKUP_DESTINATION_TIMEOUT as "BACKUP_REACHED_WITHIN",
+    BACKUP_LOG_LAG_MAX as "BACKUP_LOG_LATE", BACKUP_RUN_LAG_MAX as "BACKUP_RUN_LATE",
+    BACKUP_READBACK_INTERVAL as "BACKUP_READBACK_EVERY", BACKUP_READBACK_RETRY_DELAY as "BACKUP_READBACK_RETRY",
+    BACKUP_READBACK_CONCURRENCY as "BACKUP_READBACKS_AT_ONCE", BACKUP_READBACK_TIMEOUT,
+    BASE_BLOB_BATCH_MAX as "BASE_BLOBS_AT_ONCE", SEGMENT_READAHEAD as "SEGMENTS_AHEAD",
+    SEED_BLOB_BATCH_MAX as "SEED_BLOBS_AT_ONCE", SEED_READ_CONCURRENCY as "SEED_READS_AT_ONCE",
+    SCRATCH_CLOSE_TIMEOUT as "SCRATCH_CLOSED_WITHIN",
 );

@@ -13,7 +13,7 @@ use mail_model::{GroupId, LogIndex, MailboxId};
 use mailstore::{Mailstore, Rejection};
 use replication::piece;
 
-use super::limits::{LACKING_NAMED_MAX, SEED_BLOBS_AT_ONCE, SEED_READS_AT_ONCE};
+use super::limits::{MISSING_BODIES_LISTED_MAX, SEED_BLOB_BATCH_MAX, SEED_READ_CONCURRENCY};
 use super::{Past, PastError, PastGroup};
 use crate::one_line;
 
@@ -34,7 +34,7 @@ pub(super) async fn intact_records(past: &PastGroup, indexes: &[LogIndex]) -> Re
     let mut records = read(indexes).await?.unwrap_or_default();
     let has_fault = records.len() < indexes.len();
     for index in &indexes[records.len()..] {
-        records.push(read(&[*index]).await?.and_then(|mut one| one.pop().flatten()));
+        records.push(read(&[*index]).await?.and_then(|mut batch| batch.pop().flatten()));
     }
     let intact = |record: Option<Bytes>| record.filter(|record| piece::verify(record).is_ok());
     let records = indexes.iter().copied().zip(records.into_iter().map(intact)).collect();
@@ -48,8 +48,8 @@ pub(super) async fn lost_bodies(
     accounts: &[AccountSummary],
 ) -> anyhow::Result<BackupLoss> {
     let blobs = past.state().snapshot().await?.blobs().await?;
-    let reads = stream::iter(blobs.chunks(SEED_BLOBS_AT_ONCE)).map(|some| intact_records(past, some));
-    let (mut reads, mut loss) = (reads.buffered(SEED_READS_AT_ONCE), BackupLoss::default());
+    let reads = stream::iter(blobs.chunks(SEED_BLOB_BATCH_MAX)).map(|batch| intact_records(past, batch));
+    let (mut reads, mut loss) = (reads.buffered(SEED_READ_CONCURRENCY), BackupLoss::default());
     while let Some(read) = reads.try_next().await? {
         loss.missing_pieces += read.records.iter().filter(|(_, record)| record.is_none()).count() as u64;
         loss.has_lost_files |= read.has_fault;
@@ -60,17 +60,17 @@ pub(super) async fn lost_bodies(
         for account in accounts.iter().filter(|account| account.group == group) {
             Box::pin(list_unreadable(&store, account, &mut loss.unreadable)).await?;
         }
-        loss.unreadable.truncate(LACKING_NAMED_MAX);
+        loss.unreadable.truncate(MISSING_BODIES_LISTED_MAX);
     }
     Ok(loss)
 }
 
 /// Appends a line to `lines` for each unreadable message of an account, up to the limit.
-async fn list_unreadable(store: &Mailstore, of: &AccountSummary, names: &mut Vec<String>) -> anyhow::Result<()> {
-    let account = store.account(of.account, of.group);
-    let address = of.addresses.first().map(ToString::to_string).unwrap_or_default();
+async fn list_unreadable(store: &Mailstore, summary: &AccountSummary, lines: &mut Vec<String>) -> anyhow::Result<()> {
+    let account = store.account(summary.account, summary.group);
+    let address = summary.addresses.first().map(ToString::to_string).unwrap_or_default();
     let mut next = Some((MailboxId(0), 1));
-    while let Some(from) = next.filter(|_| names.len() < LACKING_NAMED_MAX) {
+    while let Some(from) = next.filter(|_| lines.len() < MISSING_BODIES_LISTED_MAX) {
         let found = match account.find_unreadable(from).await {
             // The archive may hold a later state of the directory than of this group.
             Err(error) if error.rejection() == Some(Rejection::NoSuchAccount) => break,
@@ -79,7 +79,7 @@ async fn list_unreadable(store: &Mailstore, of: &AccountSummary, names: &mut Vec
         for (folder, message) in found.messages {
             let headline = account.headline_if_known(message.hot.body).await;
             let (uid, from, subject) = (message.uid, one_line(&headline.from), one_line(&headline.subject));
-            names.push(format!(
+            lines.push(format!(
                 "{address}: UID {uid} in {folder} cannot be read, from {from}: {subject}"
             ));
         }

@@ -22,7 +22,7 @@ use replication::{
 use shelf::{OpenOutcome, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
 use tempfile::TempDir;
 
-use super::limits::{SCRATCH_CLOSED_WITHIN, SEGMENTS_AHEAD};
+use super::limits::{SCRATCH_CLOSE_TIMEOUT, SEGMENT_READAHEAD};
 
 /// The name prefix of scratch directories.
 pub(super) const SCRATCH_PREFIX: &str = "scratch-shelf-";
@@ -57,15 +57,15 @@ impl PastError {
 
 /// Lists the accounts whose creation has finished.
 pub(super) async fn finished_accounts(directory: &Directory) -> Result<Vec<AccountSummary>, Unavailable> {
-    let mut all: Vec<AccountSummary> = Vec::new();
+    let mut accounts: Vec<AccountSummary> = Vec::new();
     loop {
         let page = directory
-            .accounts(all.last().map(|last| last.account), Read::Fresh)
+            .accounts(accounts.last().map(|last| last.account), Read::Fresh)
             .await?;
-        all.extend(page.rows);
-        if !page.more {
-            all.retain(|account| account.state != AccountState::Creating);
-            return Ok(all);
+        accounts.extend(page.rows);
+        if !page.has_more {
+            accounts.retain(|account| account.state != AccountState::Creating);
+            return Ok(accounts);
         }
     }
 }
@@ -88,11 +88,11 @@ impl PastGroup {
     pub async fn open(
         reader: &Reader,
         (group, moment_ms): (GroupId, u64),
-        within: (&Path, &SharedPool),
+        scratch: (&Path, &SharedPool),
         progress: impl Fn(usize, usize),
     ) -> Result<Self, PastError> {
         let route = reader.route(group, moment_ms).await?;
-        Self::replay(reader, (group, moment_ms), route, within, progress).await
+        Self::replay(reader, (group, moment_ms), route, scratch, progress).await
     }
 
     /// Rebuilds exactly the state at `position`, regardless of what was archived since.
@@ -102,10 +102,10 @@ impl PastGroup {
     pub(crate) async fn open_at(
         reader: &Reader,
         (group, position): (GroupId, LogPosition),
-        within: (&Path, &SharedPool),
+        scratch: (&Path, &SharedPool),
     ) -> Result<Self, PastError> {
         let route = reader.route_to(group, position.entry).await?;
-        let past = Self::replay(reader, (group, u64::MAX), route, within, |_, _| {}).await?;
+        let past = Self::replay(reader, (group, u64::MAX), route, scratch, |_, _| {}).await?;
         match past.replay.position() == position {
             true => Ok(past),
             false => Err(ReplayError::Inconsistent(format!("it no longer leads to entry {}", position.entry)).into()),
@@ -126,23 +126,26 @@ impl PastGroup {
             Ok::<_, PastError>((scratch, store))
         });
         let (scratch, store) = open.await.map_err(io::Error::from)??;
-        let (loading, steps) = (BaseLoader::new(store), base.pages() + route.steps.len());
-        for page in 0..base.pages() {
-            loading.add_rows(base.rows(page).await?).await?;
+        let (loader, steps) = (BaseLoader::new(store), base.page_count() + route.steps.len());
+        for page in 0..base.page_count() {
+            loader.add_rows(base.rows(page).await?).await?;
             progress(page + 1, steps);
         }
         let app: Arc<dyn StateMachine> = match group {
             GroupId::SYSTEM => Arc::new(DirectoryMachine),
             _ => Arc::new(MailMachine),
         };
-        let mut replay = loading.finish(route.base, app).await?;
-        let read = |Step { segment, upto }| async move { reader.segment(group, segment).await.map(|all| (all, upto)) };
-        let mut segments = stream::iter(route.steps).map(read).buffered(SEGMENTS_AHEAD).boxed();
-        let mut done = base.pages();
+        let mut replay = loader.finish(route.base, app).await?;
+        let read = |Step {
+                        segment,
+                        last_index: upto,
+                    }| async move { reader.segment(group, segment).await.map(|all| (all, upto)) };
+        let mut segments = stream::iter(route.steps).map(read).buffered(SEGMENT_READAHEAD).boxed();
+        let mut steps_done = base.page_count();
         while let Some((entries, upto)) = segments.try_next().await? {
             replay.apply(entries, upto, moment_ms).await?;
-            done += 1;
-            progress(done, steps);
+            steps_done += 1;
+            progress(steps_done, steps);
         }
         Ok(Self {
             group,
@@ -181,11 +184,11 @@ impl PastGroup {
     /// # Errors
     /// The archive is damaged, or its storage or the scratch shelf fails.
     pub async fn records(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, PastError> {
-        let of_log = self.replay.blobs(indexes.to_vec()).await?;
-        let of_base = self.base.blobs(indexes).await?;
-        Ok(of_log
+        let log_records = self.replay.blobs(indexes.to_vec()).await?;
+        let base_records = self.base.blobs(indexes).await?;
+        Ok(log_records
             .into_iter()
-            .zip(of_base)
+            .zip(base_records)
             .map(|(log, base)| log.or(base))
             .collect())
     }
@@ -230,7 +233,7 @@ impl Scratch {
 impl Drop for Scratch {
     fn drop(&mut self) {
         let (shelf, dir) = (self.shelf.clone(), self.dir.take());
-        let remove = move || drop((shelf.close(SCRATCH_CLOSED_WITHIN), dir));
+        let remove = move || drop((shelf.close(SCRATCH_CLOSE_TIMEOUT), dir));
         match tokio::runtime::Handle::try_current() {
             Ok(runtime) => drop(runtime.spawn_blocking(remove)),
             Err(_) => remove(),

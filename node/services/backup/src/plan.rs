@@ -9,7 +9,7 @@ use cluster_directory::{Backup, GroupBackup, ReportEntries};
 use mail_model::{Level, LogIndex, NodeId};
 use replication::timeline_of;
 
-use super::limits::{BACKUP_ENTRIES_HURRY, BACKUP_GAP_DEFERRED, BACKUP_RANKS_MAX, BACKUP_TAKE_OVER};
+use super::limits::{BACKUP_BACKLOG_ENTRIES_MAX, BACKUP_GAP_DELAY, BACKUP_RANKS_MAX, BACKUP_TAKEOVER_DELAY};
 
 /// Why the replicas of this node cannot continue the archived log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,13 +30,13 @@ pub(super) struct PlanInputs<'a> {
     pub(super) node: NodeId,
     pub(super) rank: usize,
     /// Whether no other node has a replica.
-    pub(super) is_alone: bool,
+    pub(super) is_single_node: bool,
     pub(super) applied: LogIndex,
     /// Whether a local replica started after the archived position. It may lack that log, and may replace a replica that has it.
     pub(super) has_new_replica: bool,
     pub(super) level: Level,
     /// Why the log cannot be continued here, and the time since this node detected that.
-    pub(super) lost: Option<(LogLoss, Duration)>,
+    pub(super) log_loss: Option<(LogLoss, Duration)>,
 }
 
 /// How long each condition has lasted.
@@ -64,7 +64,7 @@ impl PlanInputs<'_> {
 
     fn is_urgent(&self) -> bool {
         let archived = self.row.archived.map_or(self.applied, |position| position.entry.index);
-        self.has_new_replica || self.applied.0.saturating_sub(archived.0) >= BACKUP_ENTRIES_HURRY
+        self.has_new_replica || self.applied.0.saturating_sub(archived.0) >= BACKUP_BACKLOG_ENTRIES_MAX
     }
 
     /// Whether the archive needs a new base snapshot.
@@ -73,7 +73,7 @@ impl PlanInputs<'_> {
             return true;
         };
         self.row.needs_base.is_some()
-            || self.lost.is_some_and(|(lost, _)| lost == LogLoss::Recovered)
+            || self.log_loss.is_some_and(|(lost, _)| lost == LogLoss::Recovered)
             || base.run_ms < self.backup.run_ms
             || base.level < self.level
             || timeline_of(base.position.entry) < timeline_of(archived.entry)
@@ -81,45 +81,45 @@ impl PlanInputs<'_> {
 
     /// Whether another node is writing a base snapshot.
     pub(super) fn is_claimed(&self) -> bool {
-        self.row.running.is_some_and(|running| running.node != self.node)
+        self.row.running_base.is_some_and(|running| running.node != self.node)
     }
 
     /// Whether this node accepts a gap for entries that it has purged. By then every other node has had a chance to archive them.
     /// A node that reports an error may have the entries and only be unable to write them.
     pub(super) fn accepts_gap(&self) -> bool {
         let is_other_failing = self.row.error.as_ref().is_some_and(|error| error.node != self.node);
-        let takeover_time = self.log_interval() + takeover_delay(BACKUP_RANKS_MAX) + BACKUP_TAKE_OVER;
-        let gap_delay = match (self.is_alone, is_other_failing) {
+        let takeover_time = self.log_interval() + takeover_delay(BACKUP_RANKS_MAX) + BACKUP_TAKEOVER_DELAY;
+        let gap_delay = match (self.is_single_node, is_other_failing) {
             (true, _) => Duration::ZERO,
             (false, false) => takeover_time,
-            (false, true) => takeover_time + BACKUP_GAP_DEFERRED,
+            (false, true) => takeover_time + BACKUP_GAP_DELAY,
         };
-        self.lost
+        self.log_loss
             .is_some_and(|(lost, since)| lost == LogLoss::Purged && since >= gap_delay)
     }
 
     /// Whether this node archives the log now.
     pub(super) fn wants_log(&self, waited: WaitTimes) -> bool {
-        let pause = match self.is_urgent() {
+        let interval = match self.is_urgent() {
             true => Duration::ZERO,
             false => self.log_interval(),
         };
-        let may_start = self.is_first() || waited.log >= pause + takeover_delay(self.rank);
-        self.has_entries() && self.lost.is_none() && may_start && waited.since_log >= pause
+        let may_start = self.is_first_rank() || waited.log >= interval + takeover_delay(self.rank);
+        self.has_entries() && self.log_loss.is_none() && may_start && waited.since_log >= interval
     }
 
     /// Whether this node should start a base snapshot now.
     pub(super) fn wants_base(&self, waited: WaitTimes) -> bool {
-        let may_start = self.is_first() || waited.base >= takeover_delay(self.rank);
+        let may_start = self.is_first_rank() || waited.base >= takeover_delay(self.rank);
         !self.is_claimed()
-            && match self.lost {
+            && match self.log_loss {
                 Some((LogLoss::Purged, _)) => self.accepts_gap(),
                 _ => self.is_base_due() && may_start,
             }
     }
 
-    fn is_first(&self) -> bool {
-        self.rank == 0 || self.is_alone
+    fn is_first_rank(&self) -> bool {
+        self.rank == 0 || self.is_single_node
     }
 
     fn log_interval(&self) -> Duration {
@@ -129,14 +129,14 @@ impl PlanInputs<'_> {
 
 /// How long a replica of this rank waits for those ranked before it.
 fn takeover_delay(rank: usize) -> Duration {
-    BACKUP_TAKE_OVER.saturating_mul(u32::try_from(rank.min(BACKUP_RANKS_MAX)).unwrap_or(u32::MAX))
+    BACKUP_TAKEOVER_DELAY.saturating_mul(u32::try_from(rank.min(BACKUP_RANKS_MAX)).unwrap_or(u32::MAX))
 }
 
 #[cfg(test)]
 mod tests {
     use cluster_directory::{BackupBase, BackupError, RunningBase};
     use mail_model::{EntryId, LogPosition};
-    use replication::limits::TERMS_SKIPPED;
+    use replication::limits::RECOVERY_TERM_GAP;
 
     use super::*;
 
@@ -157,7 +157,7 @@ mod tests {
         since_log: u64,
     }
 
-    fn at(term: u64, index: u64) -> LogPosition {
+    fn position_at(term: u64, index: u64) -> LogPosition {
         let entry = EntryId {
             term,
             index: LogIndex(index),
@@ -172,14 +172,14 @@ mod tests {
     }
 
     fn other_writes(case: &mut Case) {
-        case.row.running = Some(RunningBase {
+        case.row.running_base = Some(RunningBase {
             node: OTHER,
             added_bytes: 0,
             reported_ms: 0,
         });
     }
 
-    fn decided(change: fn(&mut Case)) -> &'static str {
+    fn decision(change: fn(&mut Case)) -> &'static str {
         let mut case = Case {
             run_ms: 1,
             row: GroupBackup::default(),
@@ -194,16 +194,16 @@ mod tests {
             since_log: 30,
         };
         let base = BackupBase {
-            position: at(1, 50),
+            position: position_at(1, 50),
             level: Level(10),
             run_ms: 1,
             began_ms: 0,
             added_bytes: 0,
         };
-        case.row.advance(Some(at(1, 100)), Some(base));
+        case.row.advance(Some(position_at(1, 100)), Some(base));
         change(&mut case);
         let reports = case.reports.map(|(first, last)| (LogIndex(first), LogIndex(last)));
-        let facts = PlanInputs {
+        let inputs = PlanInputs {
             backup: &Backup {
                 run_ms: case.run_ms,
                 ..Backup::default()
@@ -212,15 +212,19 @@ mod tests {
             reports: reports.map(|(first, last)| ReportEntries { first, last }),
             node: NodeId([1; 16]),
             rank: case.rank,
-            is_alone: case.is_alone,
+            is_single_node: case.is_alone,
             applied: LogIndex(case.applied),
             has_new_replica: case.has_newcomer,
             level: case.level,
-            lost: case.lost.map(|(lost, since)| (lost, Duration::from_secs(since))),
+            log_loss: case.lost.map(|(lost, since)| (lost, Duration::from_secs(since))),
         };
         let [log, base, since_log] = [case.waited, case.waited, case.since_log].map(Duration::from_secs);
         let waited = WaitTimes { log, base, since_log };
-        match (facts.wants_log(waited), facts.wants_base(waited), facts.accepts_gap()) {
+        match (
+            inputs.wants_log(waited),
+            inputs.wants_base(waited),
+            inputs.accepts_gap(),
+        ) {
             (false, false, _) => "",
             (true, false, _) => "log",
             (true, true, _) => "both",
@@ -233,7 +237,7 @@ mod tests {
 
     fn check(cases: &[Row]) {
         for (number, (expected, change)) in cases.iter().enumerate() {
-            assert_eq!(decided(*change), *expected, "case {number}");
+            assert_eq!(decision(*change), *expected, "case {number}");
         }
     }
 
@@ -245,7 +249,9 @@ mod tests {
             ("log", |it| it.applied = 99),
             ("", |it| (it.applied, it.since_log) = (101, 29)),
             ("log", |it| (it.applied, it.since_log, it.has_newcomer) = (101, 0, true)),
-            ("log", |it| (it.applied, it.since_log) = (100 + BACKUP_ENTRIES_HURRY, 0)),
+            ("log", |it| {
+                (it.applied, it.since_log) = (100 + BACKUP_BACKLOG_ENTRIES_MAX, 0)
+            }),
             ("", |it| (it.applied, it.rank, it.waited) = (101, 1, 39)),
             ("log", |it| (it.applied, it.rank, it.waited) = (101, 1, 40)),
             ("", |it| (it.applied, it.rank, it.waited) = (101, 2, 49)),
@@ -274,8 +280,10 @@ mod tests {
             ("both", |it| (it.run_ms, it.applied) = (2, 101)),
             ("base", |it| it.level = Level(11)),
             ("", |it| it.level = Level(9)),
-            ("base", |it| it.row.archived = Some(at(TERMS_SKIPPED + 1, 100))),
-            ("base", |it| it.row.needs_base = Some(at(1, 100).entry)),
+            ("base", |it| {
+                it.row.archived = Some(position_at(RECOVERY_TERM_GAP + 1, 100))
+            }),
+            ("base", |it| it.row.needs_base = Some(position_at(1, 100).entry)),
             ("base", |it| (it.applied, it.lost) = (90, Some((LogLoss::Recovered, 0)))),
             ("", |it| (it.run_ms, it.rank, it.waited) = (2, 1, 9)),
             ("base", |it| (it.run_ms, it.rank, it.waited) = (2, 1, 10)),

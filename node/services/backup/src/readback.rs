@@ -14,7 +14,7 @@ use tokio::time::Instant;
 use tokio_util::task::AbortOnDropHandle;
 
 use super::job::JobContext;
-use super::limits::{BACKUP_READBACK_EVERY, BACKUP_READBACK_RETRY, BACKUP_READBACKS_AT_ONCE};
+use super::limits::{BACKUP_READBACK_CONCURRENCY, BACKUP_READBACK_INTERVAL, BACKUP_READBACK_RETRY_DELAY};
 
 /// The result of reading a base snapshot back.
 #[derive(Clone, Debug)]
@@ -22,7 +22,7 @@ pub(super) struct ReadbackResult {
     pub(super) base: BackupBase,
     /// How many body pieces the base snapshot lacks, or why it cannot be read.
     pub(super) missing_pieces: Result<u64, String>,
-    at: Instant,
+    checked_at: Instant,
 }
 
 /// The latest readback result of each group.
@@ -31,7 +31,7 @@ pub(super) type ReadbackResults = BTreeMap<GroupId, ReadbackResult>;
 /// The readback results for one destination, and the task that refreshes them.
 #[derive(Default)]
 pub(super) struct Readback {
-    pub(super) readings: ReadbackResults,
+    pub(super) results: ReadbackResults,
     task: Option<AbortOnDropHandle<ReadbackResults>>,
 }
 
@@ -41,16 +41,16 @@ impl ReadbackResult {
         Self {
             base,
             missing_pieces,
-            at,
+            checked_at: at,
         }
     }
 
     fn is_current(&self, base: BackupBase) -> bool {
         let lifetime = match self.missing_pieces {
-            Ok(_) => BACKUP_READBACK_EVERY,
-            Err(_) => BACKUP_READBACK_RETRY,
+            Ok(_) => BACKUP_READBACK_INTERVAL,
+            Err(_) => BACKUP_READBACK_RETRY_DELAY,
         };
-        self.base == base && self.at.elapsed() < lifetime
+        self.base == base && self.checked_at.elapsed() < lifetime
     }
 }
 
@@ -58,12 +58,12 @@ impl Readback {
     /// Collects the task's results, and starts a new task if a readback is due.
     pub(super) fn advance(&mut self, context: &Arc<JobContext>, state: &BackupState) {
         if let Some(task) = self.task.take_if(|task| task.is_finished()) {
-            self.readings
+            self.results
                 .extend(task.now_or_never().and_then(Result::ok).unwrap_or_default());
         }
         let bases = state.groups.iter().filter_map(|(group, row)| Some((*group, row.base?)));
         let is_due =
-            |(group, base): &(GroupId, BackupBase)| self.readings.get(group).is_none_or(|last| !last.is_current(*base));
+            |(group, base): &(GroupId, BackupBase)| self.results.get(group).is_none_or(|last| !last.is_current(*base));
         let due = Vec::from_iter(bases.filter(is_due));
         if self.task.is_none() && !due.is_empty() {
             self.task = Some(AbortOnDropHandle::new(tokio::spawn(read_all(context.clone(), due))));
@@ -78,16 +78,16 @@ async fn read_all(context: Arc<JobContext>, bases: Vec<(GroupId, BackupBase)>) -
             .await
             .map(|(_, writer)| writer)
             .map_err(|error| error.to_string()),
-        Err(why) => Err(why.clone()),
+        Err(reason) => Err(reason.clone()),
     };
-    let readings = stream::iter(bases).map(move |(group, base)| read(writer.clone(), group, base));
-    let readings = readings
-        .buffer_unordered(BACKUP_READBACKS_AT_ONCE)
+    let results = stream::iter(bases).map(move |(group, base)| read(writer.clone(), group, base));
+    let results = results
+        .buffer_unordered(BACKUP_READBACK_CONCURRENCY)
         .boxed()
         .collect()
         .await;
     context.ended.notify_one();
-    readings
+    results
 }
 
 async fn read(writer: Result<Writer, String>, group: GroupId, base: BackupBase) -> (GroupId, ReadbackResult) {
@@ -96,7 +96,7 @@ async fn read(writer: Result<Writer, String>, group: GroupId, base: BackupBase) 
             .verify_base(group, base.position)
             .await
             .map_err(|error| error.to_string()),
-        Err(why) => Err(why),
+        Err(reason) => Err(reason),
     };
     (group, ReadbackResult::new(base, missing_pieces))
 }

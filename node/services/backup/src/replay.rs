@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::Context;
-use backup_archive::place::{Credential, connect};
+use backup_archive::destination::{Credential, connect};
 use backup_archive::{Archive, Reader};
 use cluster_config::admin::{BackupCheckInput, BackupCheckOutput};
 use cluster_directory::{AccountSummary, Directory};
@@ -22,13 +22,13 @@ use super::{Past, PastGroup};
 ///
 /// # Errors
 /// The archive cannot be opened, or its storage or the scratch directory fails. Damage to the archive is in the report.
-pub async fn check_by_replay(order: &BackupCheckInput, scratch: &Path) -> anyhow::Result<BackupCheckOutput> {
-    let credential = order.archive.place_password.as_ref();
+pub async fn check_by_replay(input: &BackupCheckInput, scratch: &Path) -> anyhow::Result<BackupCheckOutput> {
+    let credential = input.archive.place_password.as_ref();
     let credential = credential.map(|text| serde_json::from_str::<Credential>(&text.0).ok());
     let credential = credential.flatten().unwrap_or_default();
-    let archive = Archive::open(connect(&order.archive.place.parse()?, &credential)?).await?;
+    let archive = Archive::open(connect(&input.archive.place.parse()?, &credential)?).await?;
     let mut groups = archive.groups().await?;
-    let reader = Reader::new(archive, order.key_password.0.parse()?)?;
+    let reader = Reader::new(archive, input.key_password.0.parse()?)?;
     let pool = SharedPool::new(1, REPLAY_CACHE_BYTES)?;
     let open = async |group, report: &mut BackupCheckOutput| match PastGroup::open(
         &reader,

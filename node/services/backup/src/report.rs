@@ -12,7 +12,7 @@ use membership::context::NodeContext;
 use metrics::gauge;
 use node_base::names::Names;
 
-use super::limits::{BACKUP_CLAIM_LASTS, BACKUP_LOG_LATE, BACKUP_RUN_LATE};
+use super::limits::{BACKUP_CLAIM_TTL, BACKUP_LOG_LAG_MAX, BACKUP_RUN_LAG_MAX};
 use super::readback::ReadbackResults;
 
 /// A snapshot of the backup status on this node.
@@ -23,7 +23,7 @@ pub struct BackupSnapshot {
     /// How long entries of the local replicas have waited to be archived, in seconds.
     pub behind_s: BTreeMap<GroupId, u64>,
     /// The latest results of reading the base snapshots back.
-    pub(super) readings: ReadbackResults,
+    pub(super) readback_results: ReadbackResults,
     /// Since when this node has seen a group without a base snapshot, in milliseconds since 1970.
     lacks_base_since_ms: Option<u64>,
 }
@@ -32,10 +32,10 @@ pub struct BackupSnapshot {
 pub fn without_absent_nodes(local: &NodeContext, mut state: BackupState, now_ms: u64) -> BackupState {
     let (health, inventory) = (local.replicator.health(), local.machines.current());
     let is_absent = |node| health.dead.contains(&node) || inventory.has_removed(node);
-    let is_old = |reported_ms| Duration::from_millis(now_ms.saturating_sub(reported_ms)) >= BACKUP_CLAIM_LASTS;
+    let is_old = |reported_ms| Duration::from_millis(now_ms.saturating_sub(reported_ms)) >= BACKUP_CLAIM_TTL;
     for row in state.groups.values_mut() {
         row.error.take_if(|error| is_absent(error.node));
-        row.running
+        row.running_base
             .take_if(|running| is_absent(running.node) || is_old(running.reported_ms));
     }
     state
@@ -49,22 +49,22 @@ impl BackupSnapshot {
         Self {
             state,
             behind_s,
-            readings: self.readings.clone(),
+            readback_results: self.readback_results.clone(),
             lacks_base_since_ms: lacks_base.then_some(since_ms),
         }
     }
 
     /// How many body pieces the latest base snapshot of a group lacks, or why it cannot be read. `None` until this node has tried
     /// to read it.
-    fn reading(&self, group: GroupId) -> Option<&Result<u64, String>> {
-        let (reading, base) = (self.readings.get(&group)?, self.state.groups.get(&group)?.base?);
+    fn readback_result(&self, group: GroupId) -> Option<&Result<u64, String>> {
+        let (reading, base) = (self.readback_results.get(&group)?, self.state.groups.get(&group)?.base?);
         (reading.base == base).then_some(&reading.missing_pieces)
     }
 
     /// Whether this node has tried to read back the base snapshots that `state` names, or later ones.
     pub fn has_read_back(&self, state: &BackupState) -> bool {
         state.groups.iter().all(|(group, row)| {
-            let read = self.readings.get(group).map(|reading| reading.base);
+            let read = self.readback_results.get(group).map(|reading| reading.base);
             read.map(|base| (base.position, base.run_ms)) >= row.base.map(|base| (base.position, base.run_ms))
         })
     }
@@ -75,11 +75,13 @@ impl BackupSnapshot {
             self.state
                 .groups
                 .keys()
-                .filter_map(|group| Some((group.0, self.reading(*group)?)))
+                .filter_map(|group| Some((group.0, self.readback_result(*group)?)))
         };
         let unreadable = readings().find_map(|(group, reading)| {
-            let why = reading.as_ref().err()?;
-            Some(format!("the latest backup of group {group} fails verification: {why}"))
+            let reason = reading.as_ref().err()?;
+            Some(format!(
+                "the latest backup of group {group} fails verification: {reason}"
+            ))
         });
         let lacking = readings().filter(|(_, reading)| matches!(reading, Ok(1..)));
         let lacking = Vec::from_iter(lacking.map(|(group, _)| group));
@@ -94,7 +96,7 @@ impl BackupSnapshot {
 
     /// The groups whose archived log lags far behind the schedule.
     pub fn late_groups(&self) -> BTreeSet<GroupId> {
-        let allowed_s = self.log_interval_s() + BACKUP_LOG_LATE.as_secs();
+        let allowed_s = self.log_interval_s() + BACKUP_LOG_LAG_MAX.as_secs();
         let late = self.behind_s.iter().filter(|(_, behind_s)| **behind_s > allowed_s);
         late.map(|(group, _)| *group).collect()
     }
@@ -123,7 +125,7 @@ impl BackupSnapshot {
         });
         let others = [
             (
-                self.age_s(now_ms) > self.run_interval_s() + BACKUP_RUN_LATE.as_secs(),
+                self.age_s(now_ms) > self.run_interval_s() + BACKUP_RUN_LAG_MAX.as_secs(),
                 "the backup is older than its schedule allows",
             ),
             (!self.late_groups().is_empty(), "the backup lacks the latest changes"),
@@ -151,14 +153,17 @@ impl BackupSnapshot {
                 began_ms: base.began_ms,
                 run_ms: base.run_ms,
                 added_bytes: base.added_bytes,
-                missing_pieces: self.reading(*group).and_then(|read| read.clone().ok()).unwrap_or(0),
-                is_unverified: Some(!matches!(self.reading(*group), Some(Ok(_)))),
+                missing_pieces: self
+                    .readback_result(*group)
+                    .and_then(|read| read.clone().ok())
+                    .unwrap_or(0),
+                is_unverified: Some(!matches!(self.readback_result(*group), Some(Ok(_)))),
             }),
             gap: row.gap.map(|gap| BackupGapRow {
                 after_ms: gap.after_ms,
                 until_ms: gap.until_ms,
             }),
-            running: row.running.map(|running| BackupRunningRow {
+            running: row.running_base.map(|running| BackupRunningRow {
                 node: names.node(running.node),
                 added_bytes: running.added_bytes,
             }),
@@ -175,7 +180,7 @@ impl BackupSnapshot {
     #[allow(clippy::cast_precision_loss, reason = "a level is shown, not counted with")]
     pub fn update_metrics(&self, now_ms: u64) {
         let rows = || self.state.groups.values();
-        let is_set_up = u64::from(self.state.backup.place.is_some());
+        let is_set_up = u64::from(self.state.backup.destination.is_some());
         gauge!("holdfast_backup_age_seconds").set(self.age_s(now_ms) as f64);
         gauge!("holdfast_backup_every_seconds").set((is_set_up * self.run_interval_s()) as f64);
         gauge!("holdfast_backup_log_behind_seconds").set(self.log_behind_s() as f64);
@@ -183,7 +188,7 @@ impl BackupSnapshot {
         gauge!("holdfast_backup_groups_failing").set(rows().filter(|row| row.error.is_some()).count() as f64);
         gauge!("holdfast_backup_gaps_open").set(rows().filter(|row| row.has_open_gap()).count() as f64);
         // Use the last readback results, so that a new base snapshot does not clear an alert before it is verified.
-        let readings = || self.readings.values().map(|reading| &reading.missing_pieces);
+        let readings = || self.readback_results.values().map(|reading| &reading.missing_pieces);
         gauge!("holdfast_backup_missing_pieces").set(readings().flatten().sum::<u64>() as f64);
         gauge!("holdfast_backup_bases_unreadable").set(readings().filter(|read| read.is_err()).count() as f64);
     }
@@ -192,10 +197,10 @@ impl BackupSnapshot {
     /// node noticed the lack, or from the backup's setup if no group has a snapshot.
     fn age_s(&self, now_ms: u64) -> u64 {
         let (backup, rows) = (&self.state.backup, || self.state.groups.values());
-        let is_first = rows().all(|row| row.base.is_none());
+        let has_no_base = rows().all(|row| row.base.is_none());
         let lacking_since_ms = self
             .lacks_base_since_ms
-            .filter(|_| !is_first)
+            .filter(|_| !has_no_base)
             .unwrap_or(backup.epoch_ms);
         let oldest_ms = rows().map(|row| row.base.map_or(lacking_since_ms, |base| base.began_ms));
         now_ms.saturating_sub(oldest_ms.min().unwrap_or(now_ms)) / 1_000
@@ -242,11 +247,11 @@ mod tests {
 
     #[test]
     fn age_of_a_group_without_a_base_grows_across_runs() {
-        let mut seen = BackupSnapshot::default();
+        let mut snapshot = BackupSnapshot::default();
         for days in 0..3 {
             let now_ms = (10 + days) * DAY_MS;
-            seen = seen.next_snapshot(after_run(now_ms), BTreeMap::new(), now_ms);
-            assert_eq!(seen.age_s(now_ms), days * 86_400);
+            snapshot = snapshot.next_snapshot(after_run(now_ms), BTreeMap::new(), now_ms);
+            assert_eq!(snapshot.age_s(now_ms), days * 86_400);
         }
     }
 
@@ -254,20 +259,23 @@ mod tests {
     fn readback_problem_applies_only_to_the_base_that_was_read() {
         let (state, later) = (after_run(1), after_run(2));
         let base = state.groups[&GroupId(0)].base.unwrap();
-        for (found, words) in [
+        for (found, expected_text) in [
             (Ok(2), "the backup of group 0 lacks message bodies"),
             (
                 Err("a is damaged".to_owned()),
                 "the latest backup of group 0 fails verification: a is damaged",
             ),
         ] {
-            let mut seen = BackupSnapshot::default().next_snapshot(state.clone(), BTreeMap::new(), 0);
-            assert!(!seen.has_read_back(&state));
-            seen.readings.insert(GroupId(0), ReadbackResult::new(base, found));
-            assert!(seen.has_read_back(&state) && !seen.has_read_back(&later));
-            assert!(seen.base_problems().collect::<String>().starts_with(words));
+            let mut snapshot = BackupSnapshot::default().next_snapshot(state.clone(), BTreeMap::new(), 0);
+            assert!(!snapshot.has_read_back(&state));
+            snapshot
+                .readback_results
+                .insert(GroupId(0), ReadbackResult::new(base, found));
+            assert!(snapshot.has_read_back(&state) && !snapshot.has_read_back(&later));
+            assert!(snapshot.base_problems().collect::<String>().starts_with(expected_text));
             assert_eq!(
-                seen.next_snapshot(later.clone(), BTreeMap::new(), 0)
+                snapshot
+                    .next_snapshot(later.clone(), BTreeMap::new(), 0)
                     .base_problems()
                     .count(),
                 0
@@ -278,11 +286,11 @@ mod tests {
     #[test]
     fn a_log_is_late_some_minutes_after_its_schedule() {
         let state = after_run(0);
-        let allowed_s = u64::from(state.backup.schedule.log_every_s) + BACKUP_LOG_LATE.as_secs();
-        let seen =
+        let allowed_s = u64::from(state.backup.schedule.log_every_s) + BACKUP_LOG_LAG_MAX.as_secs();
+        let snapshot =
             |behind_s| BackupSnapshot::default().next_snapshot(state.clone(), [(GroupId(0), behind_s)].into(), 0);
         assert_eq!(
-            [allowed_s, allowed_s + 1].map(|s| seen(s).stalled_groups().len()),
+            [allowed_s, allowed_s + 1].map(|s| snapshot(s).stalled_groups().len()),
             [0, 1]
         );
     }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use cluster_directory::{BackupState, BeginBackupRun, Directory, Read, SetBackupDestination};
 use jiff::civil::{Date, Time};
 use jiff::{ToSpan, ZonedDateTime};
@@ -13,8 +14,8 @@ use node_base::worker::Worker;
 use replication::GroupClient;
 use tokio::time::sleep;
 
-use super::limits::BACKUP_SCHEDULE_EVERY;
-use super::{BackupStatus, Target, wrappers};
+use super::limits::BACKUP_SCHEDULE_INTERVAL;
+use super::{BackupStatus, Target, load_wrapping_keys};
 
 /// Starts scheduled backup runs and rewraps the backup's secrets.
 pub struct BackupScheduler {
@@ -28,12 +29,13 @@ pub struct BackupScheduler {
     pub status: BackupStatus,
 }
 
+#[async_trait]
 impl Worker for BackupScheduler {
     const NAME: &'static str = "backup-schedule";
 
     async fn work(&self) {
         loop {
-            sleep(BACKUP_SCHEDULE_EVERY).await;
+            sleep(BACKUP_SCHEDULE_INTERVAL).await;
             if self.local.replicator.leads(GroupId::SYSTEM)
                 && let Err(error) = self.round(&self.directory).await
             {
@@ -47,17 +49,21 @@ impl BackupScheduler {
     async fn round(&self, directory: &Directory) -> anyhow::Result<()> {
         let snapshot = self.status.borrow().clone();
         let backup = &snapshot.state.backup;
-        let Some(old) = &backup.place else { return Ok(()) };
-        if next_run_ms(&snapshot.state, &self.zone.at(backup.run_ms)).is_some_and(|due_ms| due_ms <= now_ms()) {
+        let Some(destination) = &backup.destination else {
+            return Ok(());
+        };
+        if next_run_ms(&snapshot.state, &self.zone.zoned_datetime(backup.run_ms))
+            .is_some_and(|due_ms| due_ms <= now_ms())
+        {
             let after_ms = Some(backup.run_ms);
             directory.change(BeginBackupRun { after_ms }).await?;
         }
         // Rewrap promptly, because the cluster retains only a few former wrapping keys.
-        let wrappers = wrappers(&self.local, directory, Read::Local).await?;
-        if !wrappers.is_wrapped_by_current(&old.wrapped) {
+        let wrapping_keys = load_wrapping_keys(&self.local, directory, Read::Local).await?;
+        if !wrapping_keys.is_wrapped_by_current(&destination.wrapped_secrets) {
             let command = SetBackupDestination {
-                replaces: Some(old.clone()),
-                place: Target::open(old, &wrappers)?.wrap(&wrappers)?,
+                previous: Some(destination.clone()),
+                destination: Target::open(destination, &wrapping_keys)?.wrap(&wrapping_keys)?,
                 begins_run: false,
             };
             directory.change(command).await?;
@@ -71,14 +77,14 @@ impl BackupScheduler {
 /// A recovered directory may have forgotten a gap, so a run follows its recovery at once.
 pub fn next_run_ms(state: &BackupState, latest: &ZonedDateTime) -> Option<u64> {
     let (backup, schedule) = (&state.backup, state.backup.schedule);
-    backup.place.as_ref()?;
+    backup.destination.as_ref()?;
     if state.recovered_ms > Some(backup.run_ms) {
         return state.recovered_ms;
     }
     let time = Time::midnight()
         .checked_add(i64::from(schedule.at_minute).minutes())
         .ok()?;
-    let on = |day: Date| {
+    let run_ms_on = |day: Date| {
         Some(
             latest
                 .time_zone()
@@ -87,9 +93,9 @@ pub fn next_run_ms(state: &BackupState, latest: &ZonedDateTime) -> Option<u64> {
                 .as_millisecond(),
         )
     };
-    let was_early = on(latest.date())? > latest.timestamp().as_millisecond();
+    let was_early = run_ms_on(latest.date())? > latest.timestamp().as_millisecond();
     let days = i64::from(schedule.every_days) - i64::from(was_early);
-    u64::try_from(on(latest.date().checked_add(days.days()).ok()?)?).ok()
+    u64::try_from(run_ms_on(latest.date().checked_add(days.days()).ok()?)?).ok()
 }
 
 #[cfg(test)]
@@ -104,7 +110,10 @@ mod tests {
     fn run_is_due_at_local_time_across_dst_changes() {
         let mut state = BackupState::default();
         let (address, wrapped) = (String::new(), Vec::new());
-        state.backup.place = Some(BackupDestination { address, wrapped });
+        state.backup.destination = Some(BackupDestination {
+            address,
+            wrapped_secrets: wrapped,
+        });
         state.backup.schedule.at_minute = 150;
         let zone = TimeZone::get("Europe/Berlin").unwrap();
         let instant = |text: &str| format!("2027-{text}:00Z").parse::<Timestamp>().unwrap();

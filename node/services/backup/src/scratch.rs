@@ -16,7 +16,7 @@ use replication::FreeSpaceClass;
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
-use super::limits::SCRATCH_LOOKED_AT_EVERY;
+use super::limits::SCRATCH_SPACE_CHECK_INTERVAL;
 use super::past::{PastGroup, SCRATCH_PREFIX};
 
 /// The disks that can hold scratch shelves.
@@ -40,7 +40,7 @@ impl ScratchDisks {
     pub(super) async fn open(
         &self,
         reader: &Reader,
-        which: (GroupId, u64),
+        restore_point: (GroupId, u64),
         progress: impl Fn(usize, usize),
     ) -> anyhow::Result<PastGroup> {
         // Above this threshold, groups drop deleted mail.
@@ -62,14 +62,14 @@ impl ScratchDisks {
         let (_, dir, threshold) = best.with_context(|| {
             format!("node {node} has no room to replay the backup: make room in its state directory or on a shelf")
         })?;
-        let filled = async {
+        let disk_full = async {
             while self.free_bytes(&dir, threshold).await.is_some() {
-                sleep(SCRATCH_LOOKED_AT_EVERY).await;
+                sleep(SCRATCH_SPACE_CHECK_INTERVAL).await;
             }
         };
         tokio::select! {
-            opened = Box::pin(PastGroup::open(reader, which, (&dir, &self.local.pool), progress)) => Ok(opened?),
-            () = filled => Err(anyhow!("{} on node {node} has too little room to replay group {}", dir.display(), which.0)),
+            opened = Box::pin(PastGroup::open(reader, restore_point, (&dir, &self.local.pool), progress)) => Ok(opened?),
+            () = disk_full => Err(anyhow!("{} on node {node} has too little room to replay group {}", dir.display(), restore_point.0)),
         }
     }
 
@@ -83,9 +83,9 @@ impl ScratchDisks {
 
 fn remove_leftovers(dir: &Path) {
     let entries = fs::read_dir(dir).into_iter().flatten().flatten();
-    let left = entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(SCRATCH_PREFIX));
+    let leftovers = entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(SCRATCH_PREFIX));
     // Collect all names first, because a restore may start meanwhile.
-    for path in left.map(|entry| entry.path()).collect::<Vec<_>>() {
+    for path in leftovers.map(|entry| entry.path()).collect::<Vec<_>>() {
         if let Err(error) = fs::remove_dir_all(&path) {
             tracing::warn!(path = %path.display(), %error, "failed to remove the scratch shelf of an earlier restore: remove it manually");
         }

@@ -23,7 +23,7 @@ use node_base::limits::BLOCK_CACHE_BYTES;
 use replication::{GroupPlan, Rebootstrap, piece};
 use shelf::{ReplicaStore, SharedPool};
 
-use super::limits::{SEED_BLOBS_AT_ONCE, SEED_READS_AT_ONCE};
+use super::limits::{SEED_BLOB_BATCH_MAX, SEED_READ_CONCURRENCY};
 use super::missing::{Records, intact_records};
 use super::past::finished_accounts;
 use super::survey::open_reader;
@@ -31,8 +31,8 @@ use super::{Past, PastGroup};
 
 /// Seeds replicas from one backup.
 pub struct Seeder<'a> {
-    restored: &'a RestorePlan,
-    found: BootstrapCluster,
+    plan: &'a RestorePlan,
+    bootstrap: BootstrapCluster,
     reader: Reader,
     scratch: &'a Path,
     pool: SharedPool,
@@ -44,25 +44,28 @@ impl<'a> Seeder<'a> {
     /// Opens the backup and reads its directory. `bootstrap` describes the new cluster.
     pub async fn open(
         source: &BackupSource,
-        (restored, found): (&'a RestorePlan, BootstrapCluster),
+        (plan, bootstrap): (&'a RestorePlan, BootstrapCluster),
         scratch: &'a Path,
     ) -> anyhow::Result<Self> {
         let reader = open_reader(source).await?;
-        let (writer, wanted) = (reader.archive().label().cluster, restored.former_cluster);
+        let (archive_cluster, expected_cluster) = (reader.archive().label().cluster, plan.former_cluster);
         ensure!(
-            writer == wanted,
-            "{} has the backup of cluster {writer}, not of {wanted}",
+            archive_cluster == expected_cluster,
+            "{} has the backup of cluster {archive_cluster}, not of {expected_cluster}",
             source.place
         );
         let mut seeder = Self {
-            restored,
-            found,
+            plan,
+            bootstrap,
             reader,
             scratch,
             pool: SharedPool::new(1, BLOCK_CACHE_BYTES)?,
             accounts: BTreeMap::new(),
         };
-        let (past, _) = seeder.past(GroupId::SYSTEM).await.context("read the directory")?;
+        let (past, _) = seeder
+            .open_past_group(GroupId::SYSTEM)
+            .await
+            .context("read the directory")?;
         seeder.accounts = accounts_of(&Directory::new(Arc::new(Past::new([Arc::new(past)])))).await?;
         Ok(seeder)
     }
@@ -70,30 +73,39 @@ impl<'a> Seeder<'a> {
     /// Fills replicas of one group.
     pub async fn seed(&self, members: GroupPlan, stores: Vec<ReplicaStore>) -> anyhow::Result<()> {
         let group = members.group;
-        let (mut past, pinned) = self.past(group).await?;
+        let (mut past, planned_group) = self.open_past_group(group).await?;
         let commands = match group {
             GroupId::SYSTEM => self.initial_directory_commands()?,
             _ => {
-                let (skipped, accounts) = (pinned.skipped, self.accounts.get(&group).cloned().unwrap_or_default());
-                vec![Reopen { skipped, accounts }.into_payload()]
+                let (skipped, accounts) = (
+                    planned_group.skipped,
+                    self.accounts.get(&group).cloned().unwrap_or_default(),
+                );
+                vec![
+                    Reopen {
+                        skip_count: skipped,
+                        accounts,
+                    }
+                    .into_payload(),
+                ]
             }
         };
         let count = commands.len();
-        let first = Rebootstrap {
+        let rebootstrap = Rebootstrap {
             members,
             level: LevelMark::of(Level::BACKUP),
-            time_ms: self.restored.time_ms,
+            time_ms: self.plan.time_ms,
             commands,
         };
-        let replies = past.state_mut().rebootstrap(first).await?;
+        let replies = past.state_mut().rebootstrap(rebootstrap).await?;
         ensure!(replies.len() == count, "the group skipped one of its initial commands");
         replies.iter().try_for_each(|reply| expect_done(group, reply))?;
 
         let mut state = past.state().snapshot().await?;
-        let seeding = replication::Seeder::begin(&mut state, stores).await?;
+        let seeding = replication::ReplicaSeeder::begin(&mut state, stores).await?;
         let (blobs, mut lost) = (state.blobs().await?, 0);
-        let reads = stream::iter(blobs.chunks(SEED_BLOBS_AT_ONCE)).map(|some| intact_records(&past, some));
-        let mut reads = reads.buffered(SEED_READS_AT_ONCE);
+        let reads = stream::iter(blobs.chunks(SEED_BLOB_BATCH_MAX)).map(|batch| intact_records(&past, batch));
+        let mut reads = reads.buffered(SEED_READ_CONCURRENCY);
         while let Some(Records { records, .. }) = reads.try_next().await? {
             lost += records.iter().filter(|(_, record)| record.is_none()).count();
             let records = records.into_iter();
@@ -108,11 +120,15 @@ impl<'a> Seeder<'a> {
         Ok(())
     }
 
-    async fn past(&self, group: GroupId) -> anyhow::Result<(PastGroup, RestoredGroup)> {
-        let pinned = self.restored.groups.iter().find(|pinned| pinned.id == group);
-        let pinned = *pinned.context("the plan has no state for this group")?;
-        let open = PastGroup::open_at(&self.reader, (group, pinned.position()), (self.scratch, &self.pool));
-        Ok((Box::pin(open).await?, pinned))
+    async fn open_past_group(&self, group: GroupId) -> anyhow::Result<(PastGroup, RestoredGroup)> {
+        let planned_group = self.plan.groups.iter().find(|planned_group| planned_group.id == group);
+        let planned_group = *planned_group.context("the plan has no state for this group")?;
+        let open = PastGroup::open_at(
+            &self.reader,
+            (group, planned_group.position()),
+            (self.scratch, &self.pool),
+        );
+        Ok((Box::pin(open).await?, planned_group))
     }
 
     fn initial_directory_commands(&self) -> anyhow::Result<Vec<Bytes>> {
@@ -121,21 +137,21 @@ impl<'a> Seeder<'a> {
             time_ms,
             key_commands,
             ..
-        } = self.restored;
+        } = self.plan;
         let event = Event {
             time_ms: *time_ms,
-            node: self.found.nodes.first().context("the plan has no node")?.id,
+            node: self.bootstrap.nodes.first().context("the plan has no node")?.id,
             kind: EventKind::ClusterRestored.as_str().to_owned(),
             subject: Subject::Group(GroupId::SYSTEM),
             text: format!("the cluster was restored from the backup of cluster {former_cluster}"),
             evidence: Vec::new(),
         };
-        let refound = RebootstrapCluster {
-            bootstrap: self.found.clone(),
+        let rebootstrap = RebootstrapCluster {
+            bootstrap: self.bootstrap.clone(),
             keeps_keys: !key_commands.is_empty(),
         };
-        let own: [DirectoryCommand; 2] = [refound.into(), AppendEvents { events: vec![event] }.into()];
-        let mut payloads = Vec::from_iter(own.iter().map(|command| Bytes::from(command.to_payload())));
+        let initial_commands: [DirectoryCommand; 2] = [rebootstrap.into(), AppendEvents { events: vec![event] }.into()];
+        let mut payloads = Vec::from_iter(initial_commands.iter().map(|command| Bytes::from(command.to_payload())));
         for command in key_commands {
             payloads.push(STANDARD.decode(command).context("the plan is damaged")?.into());
         }
@@ -147,8 +163,8 @@ impl<'a> Seeder<'a> {
 async fn accounts_of(directory: &Directory) -> anyhow::Result<BTreeMap<GroupId, Vec<EnsureAccount>>> {
     let default_bytes = directory.policy(Read::Local).await?.default_quota_bytes;
     let mut accounts: BTreeMap<GroupId, Vec<EnsureAccount>> = BTreeMap::new();
-    let mut add = |group, account, own_bytes: Option<u64>| {
-        let quota_bytes = own_bytes.or(default_bytes).filter(|bytes| *bytes > 0);
+    let mut add = |group, account, account_quota_bytes: Option<u64>| {
+        let quota_bytes = account_quota_bytes.or(default_bytes).filter(|bytes| *bytes > 0);
         accounts
             .entry(group)
             .or_default()
@@ -162,7 +178,7 @@ async fn accounts_of(directory: &Directory) -> anyhow::Result<BTreeMap<GroupId, 
         let page = directory.removed_accounts(after, Read::Local).await?;
         let retained = page.rows.iter().filter(|row| !row.record.is_erased);
         retained.for_each(|row| add(row.record.group, row.account, row.record.quota_bytes));
-        (after, more) = (page.rows.last().map(|row| row.account), page.more);
+        (after, more) = (page.rows.last().map(|row| row.account), page.has_more);
     }
     Ok(accounts)
 }
@@ -174,9 +190,11 @@ fn expect_done(group: GroupId, reply: &[u8]) -> anyhow::Result<()> {
             _ => Ok(()),
         };
     }
-    let Reopened { created: made, erased } =
-        Reopened::from_reply(reply).context("the group refuses its first command")?;
-    for account in made {
+    let Reopened {
+        created: created_accounts,
+        erased,
+    } = Reopened::from_reply(reply).context("the group refuses its first command")?;
+    for account in created_accounts {
         tracing::warn!(%group, %account, "the account is newer than the backup of its group, and begins without mail");
     }
     for account in erased {

@@ -8,13 +8,13 @@ use std::sync::Arc;
 
 use anyhow::Context;
 use backup_archive::Reader;
-use backup_archive::place::{Credential, connect};
+use backup_archive::destination::{Credential, connect};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::restored::{BackupLoss, BackupSource, BackupSurvey, RestorePlan, RestoredGroup, SurveyRequest};
 use cluster_directory::{Directory, Read, SecretName};
 use mail_model::{GroupId, LogPosition, ReplicaId};
-use mailstore::limits::NUMBERS_SKIPPED;
+use mailstore::limits::RECOVERY_COUNTER_SKIP;
 use membership::keys::inherit;
 use node_base::clock::now_ms;
 use node_base::limits::BLOCK_CACHE_BYTES;
@@ -49,14 +49,14 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<BackupS
         let (position, history) = (past.state().position(), reader.archive().history(group).await?);
         let is_stalled = position.time_ms < moment_ms && history.is_stalled_after(position);
         let ends_early = is_stalled || past.gap().is_some_and(|gap| gap.until_ms.is_none());
-        let pinned = RestoredGroup {
+        let planned_group = RestoredGroup {
             id: group,
             entry: [position.entry.term, position.entry.leader.0, position.entry.index.0],
             time_ms: position.time_ms,
             skipped: numbers_to_skip(position, history.latest().unwrap_or(position), time_ms),
             is_in_gap: is_stalled || past.gap().is_some(),
         };
-        anyhow::Ok((Arc::new(past), pinned, ends_early))
+        anyhow::Ok((Arc::new(past), planned_group, ends_early))
     };
     let (past, system, ends_early) = Box::pin(open(GroupId::SYSTEM)).await?;
     let directory = Directory::new(Arc::new(Past::new([past])));
@@ -80,11 +80,11 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<BackupS
     );
     for group in topology.groups.iter().map(|info| info.id) {
         if group != GroupId::SYSTEM && !topology.seats.forming.contains(&group) {
-            let (past, pinned, ends_early) = Box::pin(open(group)).await?;
+            let (past, planned_group, ends_early) = Box::pin(open(group)).await?;
             let loss = Box::pin(lost_bodies(group, &past, &accounts)).await;
             let loss = loss.with_context(|| format!("read the bodies of group {group}"))?;
             losses.push(BackupLoss { ends_early, ..loss });
-            groups.push(pinned);
+            groups.push(planned_group);
         }
     }
     let key_commands = key_commands.iter().map(|command| STANDARD.encode(command.to_payload()));
@@ -97,7 +97,7 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<BackupS
         },
         losses,
         first_replica: ReplicaId(
-            topology.cluster.next_replica.0 + u64::from(cluster_directory::limits::NUMBERS_SKIPPED),
+            topology.cluster.next_replica.0 + u64::from(cluster_directory::limits::RECOVERY_ID_GAP),
         ),
     })
 }
@@ -122,12 +122,12 @@ fn numbers_to_skip(position: LogPosition, latest: LogPosition, now_ms: u64) -> u
     // The cluster may have assigned many numbers since an old backup. Adding the backup's age also makes a second restore from
     // the same backup start above the numbers of the first.
     let seconds = now_ms.saturating_sub(position.time_ms) / 1_000;
-    u32::try_from((recoveries + 1) * u64::from(NUMBERS_SKIPPED) + seconds).unwrap_or(u32::MAX)
+    u32::try_from((recoveries + 1) * u64::from(RECOVERY_COUNTER_SKIP) + seconds).unwrap_or(u32::MAX)
 }
 
 #[cfg(test)]
 mod tests {
-    use replication::limits::TERMS_SKIPPED;
+    use replication::limits::RECOVERY_TERM_GAP;
 
     use super::*;
 
@@ -135,8 +135,11 @@ mod tests {
     fn more_numbers_are_skipped_after_a_recovery_or_for_an_old_backup() {
         let position = LogPosition::default();
         let mut recovered = position;
-        recovered.entry.term += TERMS_SKIPPED;
-        assert_eq!(numbers_to_skip(position, position, 0), NUMBERS_SKIPPED);
-        assert_eq!(numbers_to_skip(position, recovered, 60_000), 2 * NUMBERS_SKIPPED + 60);
+        recovered.entry.term += RECOVERY_TERM_GAP;
+        assert_eq!(numbers_to_skip(position, position, 0), RECOVERY_COUNTER_SKIP);
+        assert_eq!(
+            numbers_to_skip(position, recovered, 60_000),
+            2 * RECOVERY_COUNTER_SKIP + 60
+        );
     }
 }

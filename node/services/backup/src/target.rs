@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use anyhow::Context;
-use backup_archive::place::{Address, Credential, connect};
-use backup_archive::{Archive, ArchiveError, Place, SealingKey, Writer};
+use backup_archive::destination::{Address, Credential, connect};
+use backup_archive::{Archive, ArchiveError, Destination, SealingKey, Writer};
 use cluster_directory::{BackupDestination, Directory, Read, SecretName};
 use mail_model::Level;
 use membership::context::NodeContext;
@@ -18,14 +18,14 @@ pub struct Target {
     /// What this node authenticates with at the destination.
     pub credential: Credential,
     key: SealingKey,
-    place: Arc<dyn Place>,
+    storage: Arc<dyn Destination>,
 }
 
 impl Target {
     /// Creates a target without doing any I/O.
     pub fn new(address: Address, credential: Credential, key: SealingKey) -> anyhow::Result<Self> {
         Ok(Self {
-            place: connect(&address, &credential)?,
+            storage: connect(&address, &credential)?,
             address,
             credential,
             key,
@@ -33,58 +33,67 @@ impl Target {
     }
 
     /// The inverse of [`Target::wrap`].
-    pub(super) fn open(place: &BackupDestination, wrappers: &WrappingKeys) -> anyhow::Result<Self> {
-        let secrets = wrappers.unwrap_key(&place.wrapped).and_then(|plain| {
-            let (key, credential): (ByteVec, ByteVec) = minicbor::decode(&plain).ok()?;
-            SealingKey::from_bytes(&key).zip(Credential::from_bytes(&credential))
-        });
+    pub(super) fn open(destination: &BackupDestination, wrapping_keys: &WrappingKeys) -> anyhow::Result<Self> {
+        let secrets = wrapping_keys
+            .unwrap_key(&destination.wrapped_secrets)
+            .and_then(|plaintext| {
+                let (key, credential): (ByteVec, ByteVec) = minicbor::decode(&plaintext).ok()?;
+                SealingKey::from_bytes(&key).zip(Credential::from_bytes(&credential))
+            });
         let (key, credential) = secrets.context(
             "this node cannot open the key and the credential of the backup; holdfast backup run --to PLACE enters them again",
         )?;
-        Self::new(place.address.parse()?, credential, key)
+        Self::new(destination.address.parse()?, credential, key)
     }
 
     /// Wraps the secrets for storage in the directory.
-    pub fn wrap(&self, wrappers: &WrappingKeys) -> anyhow::Result<BackupDestination> {
+    pub fn wrap(&self, wrapping_keys: &WrappingKeys) -> anyhow::Result<BackupDestination> {
         let secrets = (
             ByteVec::from(self.key.to_bytes()),
             ByteVec::from(self.credential.to_bytes()),
         );
         Ok(BackupDestination {
             address: self.address.to_string(),
-            wrapped: wrappers.wrap(&minicbor::to_vec(secrets)?)?,
+            wrapped_secrets: wrapping_keys.wrap(&minicbor::to_vec(secrets)?)?,
         })
     }
 
     /// Rereads the label on every call, because another disk may have been mounted.
     pub async fn writer(&self) -> Result<(Archive, Writer), ArchiveError> {
-        let archive = Archive::open(self.place.clone()).await?;
+        let archive = Archive::open(self.storage.clone()).await?;
         Ok((archive.clone(), Writer::new(archive, self.key.clone())?))
     }
 
     /// Verifies that this node can write to the archive. The only file that this may add is a lost copy of the label.
     pub async fn verify_writable(&self) -> Result<(), ArchiveError> {
         let (archive, _) = self.writer().await?;
-        Archive::create(self.place.clone(), archive.label().clone()).await?;
+        Archive::create(self.storage.clone(), archive.label().clone()).await?;
         Ok(())
     }
 }
 
 /// The keys that wrap the secrets of the backup.
-pub async fn wrappers(local: &NodeContext, directory: &Directory, read: Read) -> anyhow::Result<WrappingKeys> {
+pub async fn load_wrapping_keys(
+    local: &NodeContext,
+    directory: &Directory,
+    read: Read,
+) -> anyhow::Result<WrappingKeys> {
     let secret = directory.keyring(SecretName::CertificateKeys, read).await?.secret;
     let opened = secret.and_then(|secret| WrappingKeys::open(&secret, local.plan.cluster, &local.key));
     opened.context("this node does not have the secrets of the cluster yet")
 }
 
 /// Returns the configured backup destination, if any.
-pub async fn configured(local: &NodeContext, directory: &Directory) -> anyhow::Result<Option<(Address, Credential)>> {
+pub async fn configured_destination(
+    local: &NodeContext,
+    directory: &Directory,
+) -> anyhow::Result<Option<(Address, Credential)>> {
     if directory.level(Read::Fresh).await? < Level::BACKUP {
         return Ok(None);
     }
-    let Some(place) = directory.backup(Read::Fresh).await?.backup.place else {
+    let Some(destination) = directory.backup(Read::Fresh).await?.backup.destination else {
         return Ok(None);
     };
-    let target = Target::open(&place, &wrappers(local, directory, Read::Fresh).await?)?;
+    let target = Target::open(&destination, &load_wrapping_keys(local, directory, Read::Fresh).await?)?;
     Ok(Some((target.address, target.credential)))
 }

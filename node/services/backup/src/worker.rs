@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use cluster_directory::{BackupDestination, BackupState, Directory, Read, ReportBackup, Subject};
 use mail_model::{GroupId, Level};
 use membership::context::NodeContext;
@@ -21,11 +22,12 @@ use tokio_util::task::AbortOnDropHandle;
 use super::group_state::GroupState;
 use super::job::{Job, JobContext};
 use super::limits::{
-    BACKUP_BASES_AT_ONCE, BACKUP_EVERY, BACKUP_LOGS_AT_ONCE, BACKUP_NEWS_AT_ONCE, BACKUP_PAUSE, BACKUP_REPORT_EVERY,
+    BACKUP_BASE_CONCURRENCY, BACKUP_CHECK_INTERVAL, BACKUP_CHECK_INTERVAL_MIN, BACKUP_LOG_CONCURRENCY,
+    BACKUP_REPORT_BATCH_MAX, BACKUP_REPORT_INTERVAL,
 };
 use super::readback::Readback;
 use super::report::without_absent_nodes;
-use super::{BackupStatus, Target, wrappers};
+use super::{BackupStatus, Target, load_wrapping_keys};
 
 /// The backup worker of a node.
 pub struct BackupWorker(pub Arc<NodeContext>, pub Directory, pub BackupStatus);
@@ -43,6 +45,7 @@ struct WorkerState {
     ended: Arc<Notify>,
 }
 
+#[async_trait]
 impl Worker for BackupWorker {
     const NAME: &'static str = "backup";
 
@@ -53,8 +56,8 @@ impl Worker for BackupWorker {
             let applied = replicator.applied(GroupId::SYSTEM);
             self.refresh(&mut worker_state, applied).await;
             let pause = match self.round(&mut worker_state) {
-                true => BACKUP_REPORT_EVERY,
-                false => BACKUP_EVERY,
+                true => BACKUP_REPORT_INTERVAL,
+                false => BACKUP_CHECK_INTERVAL,
             };
             tokio::select! {
                 () = sleep(pause) => {}
@@ -62,7 +65,7 @@ impl Worker for BackupWorker {
                 () = replicator.wait_applied_beyond(GroupId::SYSTEM, applied), if worker_state.context.is_some() => {}
             }
             // Debounce: changes usually come in bursts.
-            sleep(BACKUP_PAUSE).await;
+            sleep(BACKUP_CHECK_INTERVAL_MIN).await;
         }
     }
 }
@@ -73,18 +76,24 @@ impl BackupWorker {
     async fn wait_for_level(&self) {
         let Self(local, directory, _) = self;
         while !local.machines.has_reached(Level::BACKUP) {
-            if matches!(directory.topology(Read::Local).await, Ok(Some(known)) if known.cluster.level < Level::BACKUP) {
+            if matches!(directory.topology(Read::Local).await, Ok(Some(topology)) if topology.cluster.level < Level::BACKUP)
+            {
                 local.replicator.hold_logs(BTreeMap::new(), BTreeSet::new());
                 return local.machines.wait_for_level(Level::BACKUP).await;
             }
-            sleep(BACKUP_REPORT_EVERY).await;
+            sleep(BACKUP_REPORT_INTERVAL).await;
         }
     }
 
     /// Rereads the directory if it may have changed, and opens the destination.
     async fn refresh(&self, worker_state: &mut WorkerState, applied: Option<Token>) {
         let Self(local, directory, _) = self;
-        if applied.is_none() || worker_state.state.as_ref().is_none_or(|(before, _)| *before != applied) {
+        if applied.is_none()
+            || worker_state
+                .state
+                .as_ref()
+                .is_none_or(|(read_at_index, _)| *read_at_index != applied)
+        {
             match directory.backup(Read::Local).await {
                 Ok(state) => worker_state.state = Some((applied, state)),
                 Err(error) => tracing::debug!(%error, "failed to read the backup state, using the last known one"),
@@ -93,30 +102,30 @@ impl BackupWorker {
         let Some((_, BackupState { backup, .. })) = &worker_state.state else {
             return;
         };
-        let (place, epoch_ms) = (backup.place.as_ref(), backup.epoch_ms);
-        let left = worker_state
+        let (destination, epoch_ms) = (backup.destination.as_ref(), backup.epoch_ms);
+        let stale_context = worker_state
             .context
-            .take_if(|(old, site)| Some(&*old) != place || site.epoch_ms != epoch_ms);
-        if left.is_some() {
+            .take_if(|(old, job_context)| Some(&*old) != destination || job_context.epoch_ms != epoch_ms);
+        if stale_context.is_some() {
             worker_state.group_states.clear();
             worker_state.readback = Readback::default();
         }
-        if let Some(place) = place.filter(|_| {
+        if let Some(destination) = destination.filter(|_| {
             worker_state
                 .context
                 .as_ref()
-                .is_none_or(|(_, site)| site.target.is_err())
+                .is_none_or(|(_, job_context)| job_context.target.is_err())
         }) {
-            let opened = wrappers(local, directory, Read::Local).await;
-            let target = opened.and_then(|wrappers| Target::open(place, &wrappers));
-            let site = JobContext {
+            let keys_result = load_wrapping_keys(local, directory, Read::Local).await;
+            let target = keys_result.and_then(|wrappers| Target::open(destination, &wrappers));
+            let job_context = JobContext {
                 local: local.clone(),
                 directory: directory.clone(),
                 epoch_ms,
                 target: target.map_err(|error| format!("{error:#}")),
                 ended: worker_state.ended.clone(),
             };
-            worker_state.context = Some((place.clone(), Arc::new(site)));
+            worker_state.context = Some((destination.clone(), Arc::new(job_context)));
         }
     }
 
@@ -130,16 +139,16 @@ impl BackupWorker {
         worker_state
             .group_states
             .retain(|group, _| state.groups.contains_key(group));
-        if let Some((_, site)) = &worker_state.context {
-            start_jobs(site, &state, &mut worker_state.group_states, now_ms);
-            worker_state.readback.advance(site, &state);
+        if let Some((_, job_context)) = &worker_state.context {
+            start_jobs(job_context, &state, &mut worker_state.group_states, now_ms);
+            worker_state.readback.advance(job_context, &state);
         }
         self.report_failure_change(worker_state);
         let has_updates = self.report(worker_state, &state, now_ms);
-        let duties = worker_state.group_states.iter();
-        let behind_s = duties.filter_map(|(group, group_state)| Some((*group, group_state.behind_s(now_ms)?)));
+        let group_states = worker_state.group_states.iter();
+        let behind_s = group_states.filter_map(|(group, group_state)| Some((*group, group_state.behind_s(now_ms)?)));
         let mut snapshot = self.2.borrow().next_snapshot(state, behind_s.collect(), now_ms);
-        snapshot.readings.clone_from(&worker_state.readback.readings);
+        snapshot.readback_results.clone_from(&worker_state.readback.results);
         let archived = snapshot.state.groups.iter();
         let archived = archived.filter_map(|(group, row)| Some((*group, row.archived?.entry.index)));
         local.replicator.hold_logs(archived.collect(), snapshot.late_groups());
@@ -158,8 +167,8 @@ impl BackupWorker {
         let error = worker_state.group_states.values().find_map(GroupState::error);
         let was_failing = std::mem::replace(&mut worker_state.is_failing, error.is_some());
         match error {
-            Some((_, why)) if !was_failing => {
-                let text = format!("node {node} cannot write the backup: {why}");
+            Some((_, reason)) if !was_failing => {
+                let text = format!("node {node} cannot write the backup: {reason}");
                 journal.record(EventKind::BackupFailed, Subject::Node(*id), text);
             }
             None if was_failing && worker_state.context.is_some() => {
@@ -185,14 +194,15 @@ impl BackupWorker {
                 .group_states
                 .iter()
                 .filter_map(update_of)
-                .take(BACKUP_NEWS_AT_ONCE),
+                .take(BACKUP_REPORT_BATCH_MAX),
         );
         if groups.is_empty() {
             return false;
         }
-        let is_over =
-            |(at, task): &(Instant, AbortOnDropHandle<()>)| task.is_finished() && at.elapsed() >= BACKUP_REPORT_EVERY;
-        if worker_state.report.as_ref().is_none_or(is_over) {
+        let may_report_again = |(at, task): &(Instant, AbortOnDropHandle<()>)| {
+            task.is_finished() && at.elapsed() >= BACKUP_REPORT_INTERVAL
+        };
+        if worker_state.report.as_ref().is_none_or(may_report_again) {
             let (directory, epoch_ms) = (self.1.clone(), state.backup.epoch_ms);
             let task = tokio::spawn(async move {
                 if let Err(error) = directory.change(ReportBackup { epoch_ms, node, groups }).await {
@@ -214,31 +224,34 @@ fn start_jobs(
 ) {
     let (mut logs, mut bases) = (Vec::new(), Vec::new());
     for &group in state.groups.keys() {
-        let (group_state, taps) = (
+        let (group_state, readers) = (
             group_states.entry(group).or_default(),
             context.local.replicator.backup_readers(group),
         );
-        let [log, base] = group_state.update((state, group), (context.local.id, &taps), now_ms);
-        let rank = taps.first().map(replication::BackupReader::rank);
-        logs.extend(log.map(|task| ((rank, group_state.log.began, group), taps.clone(), task)));
-        bases.extend(base.map(|task| ((rank, group_state.base.began, group), taps, task)));
+        let [log, base] = group_state.update((state, group), (context.local.id, &readers), now_ms);
+        let rank = readers.first().map(replication::BackupReader::rank);
+        logs.extend(log.map(|task| ((rank, group_state.log.started_at, group), readers.clone(), task)));
+        bases.extend(base.map(|task| ((rank, group_state.base.started_at, group), readers, task)));
     }
     let mut started = Vec::new();
-    for (mut due, most, is_base) in [(bases, BACKUP_BASES_AT_ONCE, true), (logs, BACKUP_LOGS_AT_ONCE, false)] {
+    for (mut due, concurrency, is_base) in [
+        (bases, BACKUP_BASE_CONCURRENCY, true),
+        (logs, BACKUP_LOG_CONCURRENCY, false),
+    ] {
         let is_busy =
             |group_state: &&GroupState| if is_base { &group_state.base } else { &group_state.log }.job.is_some();
-        let free_slots = most.saturating_sub(group_states.values().filter(is_busy).count());
+        let free_slots = concurrency.saturating_sub(group_states.values().filter(is_busy).count());
         due.retain(|((.., group), ..)| !started.contains(group));
         due.sort_by_key(|(order, ..)| *order);
-        for ((.., group), taps, task) in due.into_iter().take(free_slots) {
+        for ((.., group), readers, task) in due.into_iter().take(free_slots) {
             let group_state = group_states.entry(group).or_default();
             let slot = if is_base {
                 &mut group_state.base
             } else {
                 &mut group_state.log
             };
-            slot.job = Some(Job::start(context.clone(), taps, state.backup.run_ms, task));
-            slot.began = Some(Instant::now());
+            slot.job = Some(Job::start(context.clone(), readers, state.backup.run_ms, task));
+            slot.started_at = Some(Instant::now());
             started.push(group);
         }
     }

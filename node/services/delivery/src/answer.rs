@@ -29,22 +29,22 @@ pub enum Answer {
 
 impl Answer {
     /// Combines the outcomes of these addressees into one reply. `current_id` is the id of the current transaction.
-    pub(super) fn of<'a>(own: DeliveryId, outcomes: impl Iterator<Item = &'a Outcome>) -> Self {
+    pub(super) fn from_outcomes<'a>(current_id: DeliveryId, outcomes: impl Iterator<Item = &'a Outcome>) -> Self {
         let mut first_ids = Vec::new();
         let mut is_queued = false;
         let mut refused: Option<Refusal> = None;
         for outcome in outcomes {
             match outcome {
                 Ok(stored) => {
-                    first_ids.push(stored.earlier_delivery(own).unwrap_or(own));
-                    is_queued |= !matches!(stored, StoredIn::Local(Accepted::Placed(_)));
+                    first_ids.push(stored.earlier_delivery(current_id).unwrap_or(current_id));
+                    is_queued |= !matches!(stored, StoredIn::Local(Accepted::Stored(_)));
                 }
                 Err(failure) => {
                     // Prefer `TryLater`, which is not the recipient's fault and may clear sooner. A permanent refusal has the lowest
                     // priority.
                     let refusal = failure.refusal();
-                    let is_first = refused.is_none_or(|before| before == Refusal::TooLarge);
-                    if is_first || refusal == Refusal::TryLater {
+                    let is_replaceable = refused.is_none_or(|previous| previous == Refusal::TooLarge);
+                    if is_replaceable || refusal == Refusal::TryLater {
                         refused = Some(refusal);
                     }
                 }
@@ -52,12 +52,12 @@ impl Answer {
         }
         match (refused, first_ids.as_slice()) {
             (Some(refusal), _) => Self::Refused(refusal),
-            (None, [first, others @ ..]) if *first != own && others.iter().all(|other| other == first) => {
+            (None, [first, others @ ..]) if *first != current_id && others.iter().all(|other| other == first) => {
                 Self::DeliveredBefore(*first)
             }
             (None, []) => Self::Refused(Refusal::TryLater),
-            (None, _) if is_queued => Self::Queued(own),
-            (None, _) => Self::Delivered(own),
+            (None, _) if is_queued => Self::Queued(current_id),
+            (None, _) => Self::Delivered(current_id),
         }
     }
 
@@ -70,13 +70,13 @@ impl Answer {
 impl Transaction {
     /// Returns one reply for all recipients, or one for each. `outcomes` are those of the addressees, in order.
     pub(super) fn answers(&self, outcomes: &[Outcome]) -> Vec<Answer> {
-        if !self.origin.answers_each {
-            return vec![Answer::of(self.id, outcomes.iter())];
+        if !self.origin.replies_per_recipient {
+            return vec![Answer::from_outcomes(self.id, outcomes.iter())];
         }
-        let mut left = outcomes.iter();
-        let of_recipient = |count| Answer::of(self.id, left.by_ref().take(count));
+        let mut remaining = outcomes.iter();
+        let next_answer = |count| Answer::from_outcomes(self.id, remaining.by_ref().take(count));
         let counts = self.recipients.iter().map(|recipient| recipient.destinations.len());
-        counts.map(of_recipient).collect()
+        counts.map(next_answer).collect()
     }
 
     /// Returns the accounts for which these replies confirm delivery to the client. An account behind two recipients counts only
@@ -84,9 +84,9 @@ impl Transaction {
     pub(super) fn acknowledged_accounts(&self, answers: &[Answer]) -> BTreeSet<AccountId> {
         let mut acknowledged = BTreeSet::new();
         let mut refused = BTreeSet::new();
-        for (at, recipient) in self.recipients.iter().enumerate() {
+        for (index, recipient) in self.recipients.iter().enumerate() {
             // A single answer applies to all recipients.
-            let answer = answers.get(at).or(answers.last());
+            let answer = answers.get(index).or(answers.last());
             let set = match answer {
                 Some(answer) if answer.is_accepted() => &mut acknowledged,
                 _ => &mut refused,
@@ -109,11 +109,11 @@ mod tests {
     use super::*;
     use crate::outcome::Failure;
 
-    const OWN: DeliveryId = DeliveryId([1; 16]);
-    const FIRST: DeliveryId = DeliveryId([2; 16]);
+    const CURRENT_ID: DeliveryId = DeliveryId([1; 16]);
+    const EARLIER_ID: DeliveryId = DeliveryId([2; 16]);
 
     fn placed(delivery: DeliveryId) -> Outcome {
-        Ok(StoredIn::Local(Accepted::Placed(StoredDelivery {
+        Ok(StoredIn::Local(Accepted::Stored(StoredDelivery {
             mailbox: MailboxId(1),
             uid_validity: UidValidity::MIN,
             uid: Uid::MIN,
@@ -130,33 +130,52 @@ mod tests {
     #[test]
     fn message_is_accepted_only_if_stored_for_every_addressee() {
         let full = || Err(Failure::Full);
-        let small = || Err(Failure::ExceedsQuota);
-        let late = || Err(Failure::TimedOut);
-        let over = || Err(Failure::Store(Rejection::OverQuota.into()));
+        let exceeds_quota = || Err(Failure::ExceedsQuota);
+        let timed_out = || Err(Failure::TimedOut);
+        let over_quota = || Err(Failure::Store(Rejection::OverQuota.into()));
         let no_space = || Err(Failure::Store(StoreError::NoSpace(String::new())));
-        let lost = || Err(Failure::Store(StoreError::Uncertain(String::new())));
-        let leaves = || Ok(StoredIn::Outbound(Enqueued::Queued));
-        let has_left = || Ok(StoredIn::Outbound(Enqueued::Duplicate(FIRST)));
+        let uncertain = || Err(Failure::Store(StoreError::Uncertain(String::new())));
+        let outbound_queued = || Ok(StoredIn::Outbound(Enqueued::Queued));
+        let outbound_duplicate = || Ok(StoredIn::Outbound(Enqueued::Duplicate(EARLIER_ID)));
         for (outcomes, expected) in [
-            (vec![placed(OWN), leaves()], Answer::Queued(OWN)),
-            (vec![placed(FIRST), has_left()], Answer::DeliveredBefore(FIRST)),
-            (vec![placed(OWN)], Answer::Delivered(OWN)),
-            (vec![placed(OWN), queued(OWN)], Answer::Queued(OWN)),
-            (vec![queued(OWN), late()], Answer::Refused(Refusal::TryLater)),
-            (vec![placed(FIRST), placed(OWN)], Answer::Delivered(OWN)),
-            (vec![placed(FIRST), placed(FIRST)], Answer::DeliveredBefore(FIRST)),
-            (vec![placed(OWN), full()], Answer::Refused(Refusal::Full)),
-            (vec![over(), placed(OWN)], Answer::Refused(Refusal::Full)),
-            (vec![full(), late()], Answer::Refused(Refusal::TryLater)),
-            (vec![small(), small()], Answer::Refused(Refusal::TooLarge)),
-            (vec![small(), full()], Answer::Refused(Refusal::Full)),
-            (vec![full(), small()], Answer::Refused(Refusal::Full)),
-            (vec![lost(), full()], Answer::Refused(Refusal::TryLater)),
-            (vec![placed(OWN), no_space()], Answer::Refused(Refusal::NoSpace)),
-            (vec![no_space(), lost()], Answer::Refused(Refusal::TryLater)),
+            (vec![placed(CURRENT_ID), outbound_queued()], Answer::Queued(CURRENT_ID)),
+            (
+                vec![placed(EARLIER_ID), outbound_duplicate()],
+                Answer::DeliveredBefore(EARLIER_ID),
+            ),
+            (vec![placed(CURRENT_ID)], Answer::Delivered(CURRENT_ID)),
+            (vec![placed(CURRENT_ID), queued(CURRENT_ID)], Answer::Queued(CURRENT_ID)),
+            (
+                vec![queued(CURRENT_ID), timed_out()],
+                Answer::Refused(Refusal::TryLater),
+            ),
+            (
+                vec![placed(EARLIER_ID), placed(CURRENT_ID)],
+                Answer::Delivered(CURRENT_ID),
+            ),
+            (
+                vec![placed(EARLIER_ID), placed(EARLIER_ID)],
+                Answer::DeliveredBefore(EARLIER_ID),
+            ),
+            (vec![placed(CURRENT_ID), full()], Answer::Refused(Refusal::Full)),
+            (vec![over_quota(), placed(CURRENT_ID)], Answer::Refused(Refusal::Full)),
+            (vec![full(), timed_out()], Answer::Refused(Refusal::TryLater)),
+            (
+                vec![exceeds_quota(), exceeds_quota()],
+                Answer::Refused(Refusal::TooLarge),
+            ),
+            (vec![exceeds_quota(), full()], Answer::Refused(Refusal::Full)),
+            (vec![full(), exceeds_quota()], Answer::Refused(Refusal::Full)),
+            (vec![uncertain(), full()], Answer::Refused(Refusal::TryLater)),
+            (vec![placed(CURRENT_ID), no_space()], Answer::Refused(Refusal::NoSpace)),
+            (vec![no_space(), uncertain()], Answer::Refused(Refusal::TryLater)),
             (vec![], Answer::Refused(Refusal::TryLater)),
         ] {
-            assert_eq!(Answer::of(OWN, outcomes.iter()), expected, "{outcomes:?}");
+            assert_eq!(
+                Answer::from_outcomes(CURRENT_ID, outcomes.iter()),
+                expected,
+                "{outcomes:?}"
+            );
         }
     }
 }

@@ -1,5 +1,6 @@
 //! The worker that closes deliveries whose senders have seen our reply.
 
+use async_trait::async_trait;
 use mailstore::Mailstore;
 use mailstore::front::DeliveryCloser;
 use node_base::worker::Worker;
@@ -15,6 +16,7 @@ impl CloseWorker {
     }
 }
 
+#[async_trait]
 impl Worker for CloseWorker {
     const NAME: &'static str = "delivery-closer";
 

@@ -5,8 +5,8 @@ use std::time::Duration;
 use cluster_directory::limits::EXPANSION_RECIPIENTS_MAX;
 use mail_message::limits::TRACE_NAME_BYTES_MAX;
 use mail_model::{DOMAIN_BYTES_MAX, LOCAL_BYTES_MAX};
-use mailstore::limits::{COMMAND_WITHIN, PATH_BYTES_MAX, PREFIX_BYTES_MAX, STORED_SENDER_MS};
-use net::limits::ADMIN_CALL_WITHIN;
+use mailstore::limits::{COMMAND_TIMEOUT, PATH_BYTES_MAX, PREFIX_BYTES_MAX, STORED_SENDER_TTL_MS};
+use net::limits::ADMIN_REQUEST_TIMEOUT;
 
 /// Maximum number of accounts that the recipients of one message resolve to. Each account gets its own trace headers of about 500
 /// bytes, or 2 MiB per message in all. A recipient that would exceed the limit is refused, over SMTP with 452 4.5.3.
@@ -14,12 +14,12 @@ pub const ACCOUNTS_MAX: usize = 4_000;
 
 /// Timeout for reading the quotas of one recipient's accounts, or for checking that a group can queue. On timeout the recipient
 /// is accepted and the delivery decides, so a stalled group does not delay senders for long.
-pub const QUOTA_WITHIN: Duration = Duration::from_secs(2);
+pub const QUOTA_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 /// Accounts whose quota is checked concurrently.
-pub const QUOTAS_AT_ONCE: usize = 16;
+pub const QUOTA_CHECK_CONCURRENCY: usize = 16;
 
 /// Timeout for storing a message. After it the sender gets a temporary failure.
-pub const STORED_WITHIN: Duration = Duration::from_secs(28);
+pub const STORE_TIMEOUT: Duration = Duration::from_secs(28);
 
 /// Bytes of the Message-ID and Delivered-To fields that are read, for the delivery log and for loop detection.
 pub const FIELDS_READ_BYTES: usize = 16 << 10;
@@ -40,25 +40,26 @@ pub const UNDELIVERABLE_COUNT_INTERVAL: Duration = Duration::from_secs(2);
 pub const UNDELIVERABLE_EXPIRY_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Time that a submission waits for its foreign From field to be recorded.
-pub const FOREIGN_FROM_NOTED_WITHIN: Duration = Duration::from_secs(2);
+pub const FOREIGN_FROM_RECORD_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Interval at which a node checks the groups that it leads for due deliveries.
-pub const QUEUE_EVERY: Duration = Duration::from_secs(2);
+pub const QUEUE_POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// Pages of one group's queue that are processed in one round.
-pub const QUEUE_PAGES_PER_TURN: usize = 20;
+pub const QUEUE_PAGES_PER_ROUND: usize = 20;
 /// Groups whose queues are processed concurrently.
-pub const QUEUES_AT_ONCE: usize = 8;
+pub const QUEUE_CONCURRENCY: usize = 8;
 /// Rounds of the queue worker between two counts of the waiting deliveries.
-pub const QUEUE_COUNT_TURNS: u32 = 15;
+pub const QUEUE_COUNT_INTERVAL_ROUNDS: u32 = 15;
 /// Timeout of an administrator's change to a group's local or outbound queue. After it, the change starts on no further delivery.
-pub const QUEUE_CHANGED_WITHIN: Duration = Duration::from_secs(30);
+pub const QUEUE_CHANGE_TIMEOUT: Duration = Duration::from_secs(30);
 
 // An address is valid until the end of its last day, and clocks may differ by a day.
-const _: () = assert!((SRS_DAYS + 2) * 86_400_000 <= STORED_SENDER_MS);
-const _: () = assert!(SRS_KEY_TIMEOUT.as_secs() < STORED_WITHIN.as_secs() && ORCPT_BYTES_MAX <= PATH_BYTES_MAX);
+const _: () = assert!((SRS_DAYS + 2) * 86_400_000 <= STORED_SENDER_TTL_MS);
+const _: () = assert!(SRS_KEY_TIMEOUT.as_secs() < STORE_TIMEOUT.as_secs() && ORCPT_BYTES_MAX <= PATH_BYTES_MAX);
 const _: () = assert!(ACCOUNTS_MAX >= EXPANSION_RECIPIENTS_MAX);
-const _: () = assert!(COMMAND_WITHIN.as_secs() < STORED_WITHIN.as_secs());
-const _: () = assert!(2 * QUEUE_CHANGED_WITHIN.as_secs() + 2 * COMMAND_WITHIN.as_secs() < ADMIN_CALL_WITHIN.as_secs());
+const _: () = assert!(COMMAND_TIMEOUT.as_secs() < STORE_TIMEOUT.as_secs());
+const _: () =
+    assert!(2 * QUEUE_CHANGE_TIMEOUT.as_secs() + 2 * COMMAND_TIMEOUT.as_secs() < ADMIN_REQUEST_TIMEOUT.as_secs());
 const _: () = assert!(2 * LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX + 4 < PATH_BYTES_MAX);
 // The prefix must hold Return-Path, Delivered-To and `for` with every byte of a local part quoted, the client's two names, and
 // our own text.
@@ -66,8 +67,10 @@ const _: () =
     assert!(3 * (2 * LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX) + 2 * TRACE_NAME_BYTES_MAX + 1_024 < PREFIX_BYTES_MAX);
 
 mail_model::limits_table!("node: delivery":
-    ACCOUNTS_MAX, QUOTA_WITHIN, QUOTAS_AT_ONCE, STORED_WITHIN, FIELDS_READ_BYTES, SRS_DAYS, QUEUE_EVERY, QUEUE_PAGES_PER_TURN,
-    SRS_LOCAL_BYTES_MAX, SRS_KEY_TIMEOUT, ORCPT_BYTES_MAX, UNDELIVERABLE_COUNT_INTERVAL, UNDELIVERABLE_EXPIRY_INTERVAL,
-    QUEUES_AT_ONCE, QUEUE_COUNT_TURNS, QUEUE_CHANGED_WITHIN,
-    FOREIGN_FROM_NOTED_WITHIN,
+    ACCOUNTS_MAX, QUOTA_CHECK_TIMEOUT as "QUOTA_WITHIN", QUOTA_CHECK_CONCURRENCY as "QUOTAS_AT_ONCE",
+    STORE_TIMEOUT as "STORED_WITHIN", FIELDS_READ_BYTES, SRS_DAYS, QUEUE_POLL_INTERVAL as "QUEUE_EVERY",
+    QUEUE_PAGES_PER_ROUND as "QUEUE_PAGES_PER_TURN", SRS_LOCAL_BYTES_MAX, SRS_KEY_TIMEOUT, ORCPT_BYTES_MAX,
+    UNDELIVERABLE_COUNT_INTERVAL, UNDELIVERABLE_EXPIRY_INTERVAL, QUEUE_CONCURRENCY as "QUEUES_AT_ONCE",
+    QUEUE_COUNT_INTERVAL_ROUNDS as "QUEUE_COUNT_TURNS", QUEUE_CHANGE_TIMEOUT as "QUEUE_CHANGED_WITHIN",
+    FOREIGN_FROM_RECORD_TIMEOUT as "FOREIGN_FROM_NOTED_WITHIN",
 );

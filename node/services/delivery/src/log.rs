@@ -20,7 +20,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::mpsc::{self, SyncSender};
 
-use limits::{FLUSH_WITHIN, RECORDS_QUEUED_MAX};
+use limits::{FLUSH_TIMEOUT, RECORDS_QUEUED_MAX};
 use tokio::task::spawn_blocking;
 use writer::{Writer, WriterCommand};
 
@@ -94,10 +94,10 @@ impl DeliveryLog {
 
 impl Inner {
     fn flush(&self) {
-        let (done, is_done) = mpsc::sync_channel(1);
+        let (done, done_receiver) = mpsc::sync_channel(1);
         if self.commands.try_send(WriterCommand::Flush(done)).is_ok() {
             // A timeout means that the disk is slow or the writer has exited. The files can be read anyway.
-            let _ = is_done.recv_timeout(FLUSH_WITHIN);
+            let _ = done_receiver.recv_timeout(FLUSH_TIMEOUT);
         }
     }
 }

@@ -3,7 +3,7 @@
 //! Invariant: the uploaded part of an aborted message is freed in the background, if its groups are reachable.
 
 use dkim::Signing;
-use mail_message::limits::NOTICE_HEADER_BYTES_MAX;
+use mail_message::limits::DSN_HEADER_BYTES_MAX;
 use mail_message::{Author, Field, FieldReader, HeaderFilter};
 use mail_model::Address;
 use mailstore::StoreError;
@@ -17,9 +17,9 @@ use super::submission::Submission;
 const MESSAGE_ID: &str = "Message-ID";
 const FIELDS: &[&str] = &[MESSAGE_ID, "Delivered-To"];
 /// Fields removed from every message, because only the final delivery writes Return-Path (RFC 5321 4.4).
-const REMOVED: &[&str] = &["Return-Path"];
+const STRIPPED_FIELDS: &[&str] = &["Return-Path"];
 /// Removed from the messages of the site's own clients.
-const REMOVED_FROM_RELAYED: &[&str] = &["Return-Path", "Bcc", "Resent-Bcc"];
+const STRIPPED_RELAY_FIELDS: &[&str] = &["Return-Path", "Bcc", "Resent-Bcc"];
 
 /// A message that is being received.
 pub struct Message {
@@ -36,7 +36,7 @@ pub struct Message {
     /// The octets as received, if the message is screened.
     pub(super) content: Option<Box<ContentWriter>>,
     /// Removes forged results if the site writes Authentication-Results. `None` once the message is complete.
-    pub(super) forgeries: Option<Box<ForgedResultsFilter>>,
+    pub(super) forgery_filter: Option<Box<ForgedResultsFilter>>,
     /// Removes unwanted header fields. `None` once the body has begun.
     header_filter: Option<Box<HeaderFilter>>,
     /// Completes a submitted message. `None` once the message is complete.
@@ -51,7 +51,11 @@ impl Message {
         is_from_relayer: bool,
         keeps_beginning: bool,
     ) -> Self {
-        let removed = if is_from_relayer { REMOVED_FROM_RELAYED } else { REMOVED };
+        let removed = if is_from_relayer {
+            STRIPPED_RELAY_FIELDS
+        } else {
+            STRIPPED_FIELDS
+        };
         Self {
             body: Ok(writer),
             fields: Some(FieldReader::new(FIELDS, FIELDS_READ_BYTES)),
@@ -60,7 +64,7 @@ impl Message {
             beginning: keeps_beginning.then(Vec::new),
             signing: None,
             content: None,
-            forgeries: None,
+            forgery_filter: None,
             header_filter: Some(Box::new(HeaderFilter::removing(removed))),
             submission,
         }
@@ -100,12 +104,12 @@ impl Message {
         if self.is_submitted() {
             return;
         }
-        if let Some(removal) = self.header_filter.take() {
+        if let Some(filter) = self.header_filter.take() {
             let mut rest = Vec::new();
-            removal.finish(&mut |kept| rest.extend_from_slice(kept));
+            filter.finish(&mut |kept| rest.extend_from_slice(kept));
             self.remove_forgeries(&rest).await;
         }
-        if let Some(forgeries) = self.forgeries.take() {
+        if let Some(forgeries) = self.forgery_filter.take() {
             self.write_body(&forgeries.finish()).await;
         }
     }
@@ -113,9 +117,9 @@ impl Message {
     async fn store(&mut self, bytes: &[u8]) {
         let mut filtered = Vec::new();
         let bytes = match &mut self.header_filter {
-            Some(removal) => {
+            Some(filter) => {
                 filtered.reserve(bytes.len());
-                let body = removal.push_message(bytes, &mut |header| filtered.extend_from_slice(header));
+                let body = filter.push_message(bytes, &mut |header| filtered.extend_from_slice(header));
                 filtered.extend_from_slice(body);
                 self.header_filter.take_if(|_| !body.is_empty());
                 &filtered[..]
@@ -126,13 +130,13 @@ impl Message {
     }
 
     async fn remove_forgeries(&mut self, bytes: &[u8]) {
-        let filtered = self.forgeries.as_mut().map(|forgeries| forgeries.push(bytes));
+        let filtered = self.forgery_filter.as_mut().map(|forgeries| forgeries.push(bytes));
         self.write_body(filtered.as_deref().unwrap_or(bytes)).await;
     }
 
     async fn write_body(&mut self, bytes: &[u8]) {
         if let Some(beginning) = &mut self.beginning {
-            beginning.extend(bytes.iter().take(NOTICE_HEADER_BYTES_MAX - beginning.len()));
+            beginning.extend(bytes.iter().take(DSN_HEADER_BYTES_MAX - beginning.len()));
         }
         if let Some(signing) = &mut self.signing {
             signing.push(bytes);
@@ -203,8 +207,8 @@ fn abort(writer: BodyWriter) {
 
 /// Extracts the id from a Message-ID field. Without angle brackets, the id is the first word.
 fn message_id(value: &str) -> Option<String> {
-    let inside = value.split_once('<').and_then(|(_, rest)| rest.split_once('>'));
-    let id = match inside {
+    let bracketed = value.split_once('<').and_then(|(_, rest)| rest.split_once('>'));
+    let id = match bracketed {
         Some((id, _)) => id,
         None => value.split_whitespace().next()?,
     };

@@ -12,7 +12,7 @@ use cluster_directory::{Directory, Forward, Read, Recipient, ResolveError, Unava
 use dkim::{Dkim, NotReady};
 use mail_message::{delivered_to_field, return_path_field};
 use mail_model::{GroupId, Mailbox, MessageDsn, RecipientDsn, ReversePath};
-use mailstore::command::{OutgoingTo, RecipientSelection};
+use mailstore::command::{RecipientSelection, RemoteRecipient};
 use mailstore::front::{GeneratedMessage, GeneratedOutgoing, GeneratedRecipient};
 use mailstore::record::{DsnTarget, Forwarded, LocalCopy, Originator, OutboundEnvelope};
 use mailstore::{Mailstore, StoreError};
@@ -124,7 +124,7 @@ impl Notifier {
         lost: Option<RecipientSelection>,
     ) -> Result<(), NotifyError> {
         self.store
-            .deliver_generated(bounce, dsn_recipients.accounts.iter().map(own_recipient))
+            .deliver_generated(bounce, dsn_recipients.accounts.iter().map(local_recipient))
             .await?;
         if dsn_recipients.remote.is_empty() {
             return Ok(());
@@ -132,13 +132,16 @@ impl Notifier {
         let envelope = OutboundEnvelope {
             sender: ReversePath::Null,
             dsn: MessageDsn::default(),
-            is_utf8: dsn_recipients.remote.iter().any(|to| !to.local().is_ascii()),
+            is_utf8: dsn_recipients
+                .remote
+                .iter()
+                .any(|outgoing_to| !outgoing_to.local().is_ascii()),
             prefix: self.dkim.sign_whole(bounce.bytes).await?.into_bytes(),
             originator: Originator::Cluster,
             dsn_target: DsnTarget::Nobody,
         };
         let bounces = lost.filter(|_| dsn_recipients.accounts.is_empty());
-        let to = |mailbox: &Mailbox| OutgoingTo {
+        let outgoing_to = |mailbox: &Mailbox| RemoteRecipient {
             mailbox: mailbox.clone(),
             dsn: RecipientDsn::default(),
             node: self.relay_policy.node_for(mailbox.host()),
@@ -147,11 +150,11 @@ impl Notifier {
                 account: None,
             }),
         };
-        let recipients = dsn_recipients.remote.iter().map(to).collect();
+        let recipients = dsn_recipients.remote.iter().map(outgoing_to).collect();
         let outgoing = GeneratedOutgoing {
             envelope,
             recipients,
-            bounces,
+            bounce_for: bounces,
         };
         Ok(self.store.send_generated(group, bounce, outgoing).await?)
     }
@@ -174,7 +177,7 @@ impl Notifier {
     }
 }
 
-fn own_recipient(to: &Recipient) -> GeneratedRecipient {
+fn local_recipient(to: &Recipient) -> GeneratedRecipient {
     let mut prefix = return_path_field(&ReversePath::Null);
     prefix.push_str(&delivered_to_field(&to.address));
     GeneratedRecipient {

@@ -60,10 +60,10 @@ pub(super) enum StoredIn {
 
 impl StoredIn {
     /// The transaction that stored the message, if that is known to differ from `current_id`.
-    pub(super) fn earlier_delivery(&self, own: DeliveryId) -> Option<DeliveryId> {
+    pub(super) fn earlier_delivery(&self, current_id: DeliveryId) -> Option<DeliveryId> {
         match self {
-            Self::Local(accepted) => Some(accepted.delivery()).filter(|first| *first != own),
-            Self::Outbound(Enqueued::Duplicate(first)) => Some(*first).filter(|first| *first != own),
+            Self::Local(accepted) => Some(accepted.delivery()).filter(|first| *first != current_id),
+            Self::Outbound(Enqueued::Duplicate(first)) => Some(*first).filter(|first| *first != current_id),
             Self::Outbound(Enqueued::Queued | Enqueued::Held(_)) => None,
         }
     }

@@ -15,15 +15,15 @@ use dkim::Signing;
 use mail_message::delivered_to_field;
 use mail_model::{Address, GroupId, InternalDate, Mailbox, ReversePath};
 use mailstore::Allowance;
-use mailstore::command::OutgoingTo;
+use mailstore::command::RemoteRecipient;
 use mailstore::front::Outgoing;
-use mailstore::limits::SOURCES_TRIED;
+use mailstore::limits::ENQUEUE_GROUPS_MAX;
 use mailstore::record::{DsnTarget, Forwarded, LocalCopy, Originator, OutboundEnvelope, StoredSender};
 use replication::PIECE_BYTES;
 use screening::JUNK_FIELD;
 use tokio::time::timeout;
 
-use super::limits::QUOTA_WITHIN;
+use super::limits::QUOTA_CHECK_TIMEOUT;
 use super::quota::QuotaCheck;
 use super::resolve::{Destination, RemoteReason};
 use super::screen::is_junk;
@@ -50,14 +50,14 @@ impl Transaction {
 
     /// Whether the site is responsible for the message. Mail that a `relay_from` host passes in only for local addresses may come
     /// from an unauthenticated sender.
-    pub(super) fn is_own(&self) -> bool {
+    pub(super) fn is_from_trusted_client(&self) -> bool {
         self.origin.submitter.is_some() || self.relayer().is_some()
     }
 
     /// Returns `None` if the message will not be signed. Mail from unauthenticated clients is never signed, because its From
     /// field may be forged.
     pub(super) fn begin_signing(&self) -> Option<Box<Signing>> {
-        let may_sign = self.outbound_group.is_some() && self.is_own();
+        let may_sign = self.outbound_group.is_some() && self.is_from_trusted_client();
         may_sign.then(|| self.context.dkim.begin())?.map(Box::new)
     }
 
@@ -73,7 +73,7 @@ impl Transaction {
         Some(match (self.relayer(), self.forwarders()) {
             (Some(Relayer::Account(account, _)), _) => Originator::Account(account),
             (Some(Relayer::Host(address)), _) => Originator::Host(address),
-            (None, only) if only.len() == 1 => Originator::Forwarding(only.first()?.to_string()),
+            (None, forwarders) if forwarders.len() == 1 => Originator::Forwarding(forwarders.first()?.to_string()),
             (None, several) => Originator::Forwarding(several.first()?.domain().to_string()),
         })
     }
@@ -86,21 +86,21 @@ impl Transaction {
     pub(super) async fn queueing_group(&self) -> Option<GroupId> {
         let (originator, store) = (self.originator()?, &self.context.store);
         let groups = store.outbound_groups();
-        let own = match self.relayer() {
+        let preferred_group = match self.relayer() {
             Some(Relayer::Account(_, group)) => group,
             _ => *groups.iter().max_by_key(|group| weight(&originator, **group))?,
         };
         if self.declared_bytes.is_some_and(|bytes| bytes < PIECE_BYTES as u64 / 2) {
-            return Some(own);
+            return Some(preferred_group);
         }
-        let mut others: Vec<_> = groups.into_iter().filter(|group| *group != own).collect();
-        others.sort_by_key(|group| !store.outbound(*group).is_led_here());
-        for group in [own].into_iter().chain(others).take(1 + SOURCES_TRIED) {
-            if let Ok(Ok(())) = timeout(QUOTA_WITHIN, store.outbound(group).catch_up()).await {
+        let mut others: Vec<_> = groups.into_iter().filter(|group| *group != preferred_group).collect();
+        others.sort_by_key(|group| !store.outbound(*group).is_led_locally());
+        for group in [preferred_group].into_iter().chain(others).take(1 + ENQUEUE_GROUPS_MAX) {
+            if let Ok(Ok(())) = timeout(QUOTA_CHECK_TIMEOUT, store.outbound(group).catch_up()).await {
                 return Some(group);
             }
         }
-        Some(own)
+        Some(preferred_group)
     }
 
     /// Builds what the store queues for other sites; `None` if nothing is outgoing. `quotas` has the quota results of the
@@ -115,8 +115,8 @@ impl Transaction {
             return Ok(None);
         };
         let group = self.outbound_group.ok_or(Refusal::TryLater)?;
-        let knows_forwarding = self.context.store.outbound(group).supports_forwarding();
-        let (sender, stored_sender) = self.outgoing_sender(knows_forwarding).await?;
+        let supports_forwarding = self.context.store.outbound(group).supports_forwarding();
+        let (sender, stored_sender) = self.outgoing_sender(supports_forwarding).await?;
         let envelope = OutboundEnvelope {
             sender,
             dsn: self.dsn.clone(),
@@ -130,14 +130,14 @@ impl Transaction {
         Ok(Some(Outgoing {
             group,
             envelope,
-            recipients: self.outgoing_recipients(quotas, knows_forwarding),
+            recipients: self.outgoing_recipients(quotas, supports_forwarding),
             allowance: Some(self.rate_limit().await?),
             stored_sender,
             has_alias_members: self.has_alias_members(),
         }))
     }
 
-    fn outgoing_recipients(&self, quotas: &[QuotaCheck], knows_forwarding: bool) -> Vec<OutgoingTo> {
+    fn outgoing_recipients(&self, quotas: &[QuotaCheck], supports_forwarding: bool) -> Vec<RemoteRecipient> {
         // A copy that waits for quota may never arrive.
         let under_quota = self
             .accounts()
@@ -158,15 +158,15 @@ impl Transaction {
                         true => LocalCopy::InMailbox,
                         false => LocalCopy::Missing,
                     };
-                    let account = through.first().map(|by| by.account);
+                    let account = through.first().map(|forwarder| forwarder.account);
                     (recipient.forwarded_dsn(), Some(Forwarded { copy, account }))
                 }
             };
-            OutgoingTo {
+            RemoteRecipient {
                 mailbox: mailbox.clone(),
                 dsn,
                 node: self.context.relay_policy.node_for(mailbox.host()),
-                forwarded: forwarded.filter(|_| knows_forwarding),
+                forwarded: forwarded.filter(|_| supports_forwarding),
             }
         };
         let mut recipients = Vec::from_iter(self.remote_addressees().map(to));
@@ -189,12 +189,13 @@ impl Transaction {
     /// Returns the outgoing reverse path. The reverse path of an unauthenticated client is rewritten even if it is in one of our
     /// domains, because a forged sender would otherwise pass SPF.
     async fn outgoing_sender(&self, may_store: bool) -> Result<(ReversePath, Option<StoredSender>), Refusal> {
-        let is_own = self.is_own();
-        let (ReversePath::Mailbox(sender), Some(by), false) = (&self.sender, self.forwarders().pop_first(), is_own)
+        let is_own = self.is_from_trusted_client();
+        let (ReversePath::Mailbox(sender), Some(forwarder), false) =
+            (&self.sender, self.forwarders().pop_first(), is_own)
         else {
             return Ok((self.sender.clone(), None));
         };
-        let rewritten = self.context.relay_policy.rewrite(sender, by.domain(), may_store);
+        let rewritten = self.context.relay_policy.rewrite(sender, forwarder.domain(), may_store);
         rewritten.await.ok_or(Refusal::TryLater)
     }
 
@@ -212,10 +213,10 @@ impl Transaction {
     fn outgoing_prefix(&self, date: InternalDate) -> String {
         let mut reasons = self.remote_addressees().map(|(.., reason)| reason);
         let delivered_to = match reasons.next() {
-            Some(RemoteReason::Forwarded(by, _))
-                if reasons.all(|reason| matches!(reason, RemoteReason::Forwarded(other, _) if other == by)) =>
+            Some(RemoteReason::Forwarded(forwarder, _))
+                if reasons.all(|reason| matches!(reason, RemoteReason::Forwarded(other, _) if other == forwarder)) =>
             {
-                delivered_to_field(by)
+                delivered_to_field(forwarder)
             }
             _ => String::new(),
         };
@@ -227,19 +228,20 @@ impl Transaction {
     }
 
     async fn rate_limit(&self) -> Result<Allowance, Refusal> {
-        let own = match self.relayer() {
+        let account_limit = match self.relayer() {
             Some(Relayer::Account(account, _)) => {
-                let outward = self.context.directory.outbound_settings(account, Read::Local).await;
-                outward.map_err(|_| Refusal::TryLater)?.allowance
+                let settings = self.context.directory.outbound_settings(account, Read::Local).await;
+                settings.map_err(|_| Refusal::TryLater)?.allowance
             }
             Some(Relayer::Host(_)) | None => None,
         };
-        let cluster_directory::Allowance { per_hour, per_day } = own.unwrap_or(self.context.relay_policy.rate_limit());
-        let named = self
+        let cluster_directory::Allowance { per_hour, per_day } =
+            account_limit.unwrap_or(self.context.relay_policy.rate_limit());
+        let named_count = self
             .remote_addressees()
             .filter(|(.., reason)| **reason == RemoteReason::Named)
             .count();
-        let cost = u32::try_from(named.max(1)).unwrap_or(u32::MAX);
+        let cost = u32::try_from(named_count.max(1)).unwrap_or(u32::MAX);
         Ok(Allowance {
             cost,
             per_hour,
@@ -250,7 +252,7 @@ impl Transaction {
     /// Whether every recipient has forwarded this message before, according to its Delivered-To fields. If only some have, the
     /// message is accepted, because the other recipients must get it. The limit on Received fields then ends the loop.
     pub(super) fn is_looping(&self, delivered_to: &[Address]) -> bool {
-        let has_forwarded = |destination: &Destination| matches!(destination, Destination::Remote(_, RemoteReason::Forwarded(by, _)) if delivered_to.contains(by));
+        let has_forwarded = |destination: &Destination| matches!(destination, Destination::Remote(_, RemoteReason::Forwarded(forwarder, _)) if delivered_to.contains(forwarder));
         self.recipients
             .iter()
             .all(|recipient| recipient.destinations.iter().any(has_forwarded))

@@ -9,7 +9,7 @@ use tokio::time::{Instant, timeout_at};
 use super::outcome::{Failure, Outcome, StoredIn};
 
 /// The store's result for a message.
-pub(super) struct Placed {
+pub(super) struct PlacementResult {
     /// The outcomes for the local accounts, in order. Empty if the message has failed as a whole.
     pub(super) local: Vec<Outcome>,
     /// The shared outcome of all other addressees.
@@ -24,27 +24,27 @@ pub(super) async fn place(
     delivery: Delivery,
     recipients: Vec<DeliverRecipient>,
     deadline: Instant,
-) -> Placed {
+) -> PlacementResult {
     let task = tokio::spawn(async move {
         let body = body.finish().await?;
         Ok::<Deliveries, StoreError>(store.deliver(body, &delivery, &recipients).await)
     });
     let failure = match timeout_at(deadline, task).await {
-        Ok(Ok(Ok(delivered))) => return placed(delivered),
+        Ok(Ok(Ok(delivered))) => return to_placement_result(delivered),
         Ok(Ok(Err(error))) => Failure::Store(error),
         Ok(Err(error)) => Failure::Store(StoreError::Inconsistent(format!("the delivery task failed: {error}"))),
         Err(_) => Failure::TimedOut,
     };
-    Placed {
+    PlacementResult {
         local: Vec::new(),
         others: Err(failure),
         open: None,
     }
 }
 
-fn placed(delivered: Deliveries) -> Placed {
+fn to_placement_result(delivered: Deliveries) -> PlacementResult {
     let local = delivered.results.into_iter();
-    Placed {
+    PlacementResult {
         local: local
             .map(|answer| answer.map(StoredIn::Local).map_err(Failure::Store))
             .collect(),

@@ -10,7 +10,7 @@ use mailstore::front::Freshness;
 use mailstore::query::Quota;
 use tokio::time::{Instant, timeout_at};
 
-use super::limits::{QUOTA_WITHIN, QUOTAS_AT_ONCE};
+use super::limits::{QUOTA_CHECK_CONCURRENCY, QUOTA_CHECK_TIMEOUT};
 
 /// Whether an account can take a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,7 +31,7 @@ pub(super) async fn check_quotas(
     bytes: u64,
     unresponsive: &mut BTreeSet<GroupId>,
 ) -> Vec<QuotaCheck> {
-    let deadline = Instant::now() + QUOTA_WITHIN;
+    let deadline = Instant::now() + QUOTA_CHECK_TIMEOUT;
     let check = |recipient: Recipient| {
         let is_unresponsive = unresponsive.contains(&recipient.group);
         async move {
@@ -46,26 +46,26 @@ pub(super) async fn check_quotas(
         }
     };
     let check: Vec<_> = accounts.iter().cloned().map(check).collect();
-    let answers: Vec<_> = stream::iter(check).buffered(QUOTAS_AT_ONCE).collect().await;
-    let or_fits = |answer: Result<QuotaCheck, GroupId>| {
+    let answers: Vec<_> = stream::iter(check).buffered(QUOTA_CHECK_CONCURRENCY).collect().await;
+    let fits_if_unknown = |answer: Result<QuotaCheck, GroupId>| {
         answer.unwrap_or_else(|group| {
             unresponsive.insert(group);
             QuotaCheck::Fits
         })
     };
-    answers.into_iter().map(or_fits).collect()
+    answers.into_iter().map(fits_if_unknown).collect()
 }
 
 /// Applies the stricter of the account's own quota and the quota in the directory.
 fn check_quota(stored: &Quota, quota_bytes: Option<u64>, bytes: u64) -> QuotaCheck {
     let quota_bytes = match (stored.quota_bytes, quota_bytes) {
-        (Some(one), Some(other)) => Some(one.min(other)),
-        (one, other) => one.or(other),
+        (Some(stored_bytes), Some(directory_bytes)) => Some(stored_bytes.min(directory_bytes)),
+        (stored_bytes, directory_bytes) => stored_bytes.or(directory_bytes),
     };
     let quota = Quota { quota_bytes, ..*stored };
     if quota.fits(bytes) {
         QuotaCheck::Fits
-    } else if quota_bytes.is_some_and(|all| bytes > all) && bytes > 1 {
+    } else if quota_bytes.is_some_and(|limit| bytes > limit) && bytes > 1 {
         QuotaCheck::ExceedsQuota
     } else {
         QuotaCheck::Full
@@ -80,7 +80,7 @@ mod tests {
 
     #[test]
     fn the_stricter_quota_applies() {
-        let held = |quota_bytes, used_bytes| Quota {
+        let stored_quota = |quota_bytes, used_bytes| Quota {
             quota_bytes,
             used_bytes,
             messages: 1,
@@ -88,7 +88,7 @@ mod tests {
             suppressed: 0,
             is_at_message_limit: None,
         };
-        for (own, policy, used, bytes, expected) in [
+        for (account_quota, policy, used, bytes, expected) in [
             (None, None, u64::MAX, 1, QuotaCheck::Fits),
             (Some(10), None, 9, 1, QuotaCheck::Fits),
             (Some(10), None, 10, 1, QuotaCheck::Full),
@@ -97,8 +97,8 @@ mod tests {
             (Some(10), Some(20), 5, 11, QuotaCheck::ExceedsQuota),
             (Some(0), None, 0, 1, QuotaCheck::Full),
         ] {
-            let found = check_quota(&held(own, used), policy, bytes);
-            assert_eq!(found, expected, "{own:?} {policy:?} {used} {bytes}");
+            let found = check_quota(&stored_quota(account_quota, used), policy, bytes);
+            assert_eq!(found, expected, "{account_quota:?} {policy:?} {used} {bytes}");
         }
     }
 }

@@ -35,7 +35,7 @@ impl Transaction {
             };
             self.record(
                 info,
-                &recipient.given,
+                &recipient.path,
                 std::slice::from_ref(destination),
                 outcome,
                 verdict,
@@ -47,7 +47,7 @@ impl Transaction {
     pub(super) fn record(
         &self,
         info: &MessageInfo,
-        given: &ForwardPath,
+        recipient_path: &ForwardPath,
         destinations: &[Destination],
         outcome: LoggedOutcome,
         verdict: Option<&Verdict>,
@@ -76,8 +76,8 @@ impl Transaction {
             },
             tls: self.origin.is_secure,
             helo: self.origin.hello.clone(),
-            sender: text_of(&self.sender),
-            recipient: given.to_string(),
+            sender: sender_text(&self.sender),
+            recipient: recipient_path.to_string(),
             accounts: match outcome {
                 LoggedOutcome::Accepted { .. } => Vec::new(),
                 _ => destinations
@@ -94,17 +94,17 @@ impl Transaction {
 }
 
 /// Formats the sender without angle brackets. Empty for `<>`.
-pub(super) fn text_of(sender: &ReversePath) -> String {
+pub(super) fn sender_text(sender: &ReversePath) -> String {
     match sender {
         ReversePath::Null => String::new(),
         ReversePath::Mailbox(mailbox) => mailbox.to_string(),
     }
 }
 
-fn accepted_as(destination: &Destination, stored: &StoredIn, own: DeliveryId) -> LoggedOutcome {
-    let first = stored.earlier_delivery(own).map(|first| first.to_string());
+fn accepted_as(destination: &Destination, stored: &StoredIn, current_id: DeliveryId) -> LoggedOutcome {
+    let first = stored.earlier_delivery(current_id).map(|first| first.to_string());
     match (destination, stored) {
-        (Destination::Account(to), StoredIn::Local(Accepted::Placed(placed))) => {
+        (Destination::Account(to), StoredIn::Local(Accepted::Stored(placed))) => {
             LoggedOutcome::placed(to.account, placed, first)
         }
         (Destination::Account(to), _) => LoggedOutcome::Accepted {

@@ -1,7 +1,7 @@
 //! Whether mail may leave for other sites, and who may send it there.
 //!
 //! Invariants
-//! - Mail leaves only with `[outbound]` in the cluster file, and from [`Level::MAIL_OUT`] on.
+//! - Mail leaves only with `[outbound]` in the cluster file, and from [`Level::OUTBOUND_MAIL`] on.
 //! - A client may name remote recipients only as a [`Relayer`]. Nothing in an address or a message can make a client a relayer.
 
 use std::net::IpAddr;
@@ -60,7 +60,10 @@ impl RelayPolicy {
     /// Whether outbound mail is enabled. A permanent refusal needs [`Read::Fresh`].
     pub async fn is_enabled(&self, directory: &Directory, read: Read) -> Result<bool, Unavailable> {
         let Shared { config, has_level, .. } = &*self.0;
-        if config.is_some() && !has_level.load(Ordering::Relaxed) && directory.level(read).await? >= Level::MAIL_OUT {
+        if config.is_some()
+            && !has_level.load(Ordering::Relaxed)
+            && directory.level(read).await? >= Level::OUTBOUND_MAIL
+        {
             has_level.store(true, Ordering::Relaxed);
         }
         Ok(has_level.load(Ordering::Relaxed))
@@ -72,8 +75,8 @@ impl RelayPolicy {
         let (Peer::Ip(address), Some(config)) = (peer, &self.0.config) else {
             return None;
         };
-        let may = config.relay_from.contains(address) && !self.0.proxy_from.contains(address);
-        may.then(|| Relayer::Host(address.to_canonical()))
+        let may_relay = config.relay_from.contains(address) && !self.0.proxy_from.contains(address);
+        may_relay.then(|| Relayer::Host(address.to_canonical()))
     }
 
     /// Selects the node that sends mail queued here for `host`: this node if it can, otherwise any sender (`None`).
@@ -113,13 +116,13 @@ impl RelayPolicy {
     pub(super) async fn rewrite(
         &self,
         sender: &Mailbox,
-        ours: &Domain,
+        local_domain: &Domain,
         may_store: bool,
     ) -> Option<(ReversePath, Option<StoredSender>)> {
         let keys = self.srs_keys().await?;
-        let (address, stored) = match keys.rewrite(sender, ours, now_ms()) {
+        let (address, stored) = match keys.rewrite(sender, local_domain, now_ms()) {
             address if !may_store || address.as_ref().is_some_and(is_short_enough) => (address, None),
-            _ => keys.shorten(sender, ours, now_ms()).unzip(),
+            _ => keys.shorten(sender, local_domain, now_ms()).unzip(),
         };
         Some((address.map_or(ReversePath::Null, ReversePath::Mailbox), stored))
     }
@@ -127,8 +130,8 @@ impl RelayPolicy {
 
 /// Whether `domain` can be the name of another site. `localhost` and `10.0.0.1` would lead into our own network.
 pub fn is_site(domain: &Domain) -> bool {
-    let top = domain.as_str().rsplit_once('.').map(|(_, top)| top);
-    top.is_some_and(|top| top != "localhost" && top.starts_with(|letter: char| letter.is_ascii_alphabetic()))
+    let tld = domain.as_str().rsplit_once('.').map(|(_, tld)| tld);
+    tld.is_some_and(|tld| tld != "localhost" && tld.starts_with(|letter: char| letter.is_ascii_alphabetic()))
 }
 
 #[cfg(test)]
@@ -137,11 +140,11 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn forwarded_mail_waits_for_the_first_srs_key() {
-        let way_out = RelayPolicy::default();
-        assert!(way_out.srs_keys().await.is_none());
-        let (keys, ()) = tokio::join!(way_out.srs_keys(), async {
+        let policy = RelayPolicy::default();
+        assert!(policy.srs_keys().await.is_none());
+        let (keys, ()) = tokio::join!(policy.srs_keys(), async {
             tokio::time::sleep(SRS_KEY_TIMEOUT / 2).await;
-            way_out.set_srs_keys(&[7; 32], 0);
+            policy.set_srs_keys(&[7; 32], 0);
         });
         assert!(keys.is_some());
     }

@@ -42,7 +42,7 @@ impl RemoteReason {
     pub(super) fn local_address(&self) -> Option<&Address> {
         match self {
             Self::Named => None,
-            Self::Forwarded(by, _) | Self::Returned(by) => Some(by),
+            Self::Forwarded(address, _) | Self::Returned(address) => Some(address),
         }
     }
 }
@@ -78,21 +78,26 @@ impl Destination {
 /// Whether one recipient's destinations include both accounts and a remote address that none of these accounts forwards to.
 pub(super) fn has_remote_members(destinations: &[Destination]) -> bool {
     let accounts = BTreeSet::from_iter(destinations.iter().filter_map(|to| Some(to.account()?.account)));
-    let is_member =
-        |to: &Destination| to.account().is_none() && !to.forwarders().iter().any(|by| accounts.contains(&by.account));
+    let is_member = |to: &Destination| {
+        to.account().is_none()
+            && !to
+                .forwarders()
+                .iter()
+                .any(|forwarder| accounts.contains(&forwarder.account))
+    };
     !accounts.is_empty() && destinations.iter().any(is_member)
 }
 
 impl Transaction {
     /// Returns all destinations of `path`. There is at least one.
-    pub(super) async fn resolve(&mut self, given: &ForwardPath) -> Result<Vec<Destination>, Refusal> {
+    pub(super) async fn resolve(&mut self, path: &ForwardPath) -> Result<Vec<Destination>, Refusal> {
         // One reply covers all recipients, so a message that is going to be refused accepts no further recipients.
         let is_first = self.recipients.is_empty();
         self.is_verification_only &= !is_first;
         if self.is_verification_only {
             return Err(Refusal::TooManyRecipients);
         }
-        let ForwardPath::Mailbox(mailbox) = given else {
+        let ForwardPath::Mailbox(mailbox) = path else {
             return self
                 .destinations_of(self.context.directory.resolve_postmaster().await)
                 .await;
@@ -102,7 +107,7 @@ impl Transaction {
             return Ok(destinations);
         }
         let found = self
-            .find(mailbox, self.origin.relayer.map(|_| RemoteReason::Named))
+            .resolve_mailbox(mailbox, self.origin.relayer.map(|_| RemoteReason::Named))
             .await;
         if is_bounce || found != Err(Refusal::NoSuchRecipient) {
             return found;
@@ -113,7 +118,11 @@ impl Transaction {
     }
 
     /// Returns the destinations of `mailbox`. It may itself be remote only if `reason` is given.
-    async fn find(&self, mailbox: &Mailbox, reason: Option<RemoteReason>) -> Result<Vec<Destination>, Refusal> {
+    async fn resolve_mailbox(
+        &self,
+        mailbox: &Mailbox,
+        reason: Option<RemoteReason>,
+    ) -> Result<Vec<Destination>, Refusal> {
         let resolved = match mailbox.address() {
             Some(address) => self.context.directory.resolve(&address).await,
             // An address literal: the domain is none of ours.
@@ -134,9 +143,9 @@ impl Transaction {
     async fn destinations_of(&self, route: Result<Route, ResolveError>) -> Result<Vec<Destination>, Refusal> {
         let Route {
             accounts,
-            remote: elsewhere,
+            remote: forwards,
         } = route.map_err(|error| refusal(&error))?;
-        if !elsewhere.is_empty() && !self.is_outbound_enabled().await? {
+        if !forwards.is_empty() && !self.is_outbound_enabled().await? {
             tracing::warn!("a recipient is deferred: it leads to another site, and the cluster file has no [outbound]");
             return Err(Refusal::TryLater);
         }
@@ -146,7 +155,7 @@ impl Transaction {
                 RemoteReason::Forwarded(to.local_address, to.forwarders),
             ))
         };
-        let forwarded = elsewhere.into_iter().filter_map(forwarded);
+        let forwarded = forwards.into_iter().filter_map(forwarded);
         Ok(accounts
             .into_iter()
             .map(Destination::Account)
@@ -160,7 +169,7 @@ impl Transaction {
             return Ok(None);
         }
         let keys = self.context.relay_policy.srs_keys().await.ok_or(Refusal::TryLater)?;
-        let by = recipient
+        let srs_address = recipient
             .address()
             .and_then(|address| Address::of("srs", address.domain().clone()).ok());
         let mut sender = keys.reverse(recipient, now_ms());
@@ -168,18 +177,21 @@ impl Transaction {
             let stored = Box::pin(self.context.store.stored_sender(token)).await;
             sender = stored.map_err(|_| Refusal::TryLater)?;
         }
-        match sender.zip(by) {
-            Some((sender, by)) => self.find(&sender, Some(RemoteReason::Returned(by))).await.map(Some),
+        match sender.zip(srs_address) {
+            Some((sender, srs_address)) => self
+                .resolve_mailbox(&sender, Some(RemoteReason::Returned(srs_address)))
+                .await
+                .map(Some),
             None => Ok(None),
         }
     }
 
     async fn is_outbound_enabled(&self) -> Result<bool, Refusal> {
-        let is_open = self
+        let is_enabled = self
             .context
             .relay_policy
             .is_enabled(&self.context.directory, Read::Fresh);
-        is_open.await.map_err(|error| refusal(&error.into()))
+        is_enabled.await.map_err(|error| refusal(&error.into()))
     }
 }
 

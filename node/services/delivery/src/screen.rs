@@ -21,7 +21,7 @@ impl Transaction {
     /// Starts the screening checks and returns the writer for the content, or `None` if the message is not screened.
     pub(super) fn begin_screening(&mut self) -> Option<Box<ContentWriter>> {
         let screening = &self.context.screening;
-        if !screening.has_steps() || self.is_own() {
+        if !screening.has_steps() || self.is_from_trusted_client() {
             return None;
         }
         self.checks = screening.begin(&self.envelope());
@@ -32,9 +32,11 @@ impl Transaction {
     pub(super) fn groups_for_junk(&self) -> impl Iterator<Item = GroupId> {
         // Junk for a single remote address is refused.
         let is_single = self.accounts().next().is_none() && self.remote_addressees().nth(1).is_none();
-        let may_get_junk = self.context.screening.has_steps() && !self.is_own() && !is_single;
+        let may_get_junk = self.context.screening.has_steps() && !self.is_from_trusted_client() && !is_single;
         let forwarders = self.addressees().flat_map(|(_, destination)| destination.forwarders());
-        forwarders.filter(move |_| may_get_junk).map(|by| by.group)
+        forwarders
+            .filter(move |_| may_get_junk)
+            .map(|forwarder| forwarder.group)
     }
 
     fn envelope(&self) -> Envelope {
@@ -50,19 +52,23 @@ impl Transaction {
                 // message.
                 address: destination.local_address()?.clone(),
                 account: destination.account().map(|to| to.account),
-                through: destination.forwarders().iter().map(|by| by.account).collect(),
+                forwarders: destination
+                    .forwarders()
+                    .iter()
+                    .map(|forwarder| forwarder.account)
+                    .collect(),
             })
         };
         Envelope {
             id: self.id_text.clone(),
             client,
-            is_direct: !origin.answers_each && client.is_some_and(is_untrusted),
+            is_direct: !origin.replies_per_recipient && client.is_some_and(is_untrusted),
             client_name: None,
             hello: origin.hello.clone(),
             sender: self.sender.clone(),
             recipients: self.addressees().filter_map(recipient).collect(),
             received: String::new(),
-            is_trial: false,
+            is_dry_run: false,
         }
     }
 
@@ -76,10 +82,10 @@ impl Transaction {
             }
         };
         let ranges = self.reply_ranges();
-        let mut all = ranges.iter().flat_map(|share| verdicts(&findings, share.clone()));
+        let mut remaining_verdicts = ranges.iter().flat_map(|range| verdicts(&findings, range.clone()));
         let mut refusals = Vec::new();
         for mut recipient in std::mem::take(&mut self.recipients) {
-            recipient.verdicts = all.by_ref().take(recipient.destinations.len()).collect();
+            recipient.verdicts = remaining_verdicts.by_ref().take(recipient.destinations.len()).collect();
             for verdict in &recipient.verdicts {
                 metrics::counter!("holdfast_screened_total", "verdict" => verdict.disposition.name()).increment(1);
             }
@@ -95,7 +101,7 @@ impl Transaction {
             let outcome = (self.origin.refusal_outcome)(refusal);
             self.record(
                 info,
-                &recipient.given,
+                &recipient.path,
                 &recipient.destinations,
                 outcome,
                 recipient.verdicts.first(),
@@ -115,26 +121,26 @@ impl Transaction {
         }
         let (pending, content) = (std::mem::take(&mut self.checks), content.finish().await?);
         let received = self.received(self.context.zone.now());
-        let judged = screening
+        let screening_result = screening
             .judge(&self.context.directory, pending, &self.envelope(), &received, &content)
             .await;
-        self.client_name = judged.client_name;
-        self.is_sender_confirmed = judged.is_sender_confirmed;
-        Ok(judged.findings)
+        self.client_name = screening_result.client_name;
+        self.is_sender_confirmed = screening_result.is_sender_confirmed;
+        Ok(screening_result.findings)
     }
 
     /// Returns, for each reply, the index range of the addressees that it covers.
     fn reply_ranges(&self) -> Vec<Range<usize>> {
         let counts = self.recipients.iter().map(|recipient| recipient.destinations.len());
-        let counts = match self.origin.answers_each {
+        let counts = match self.origin.replies_per_recipient {
             true => counts.collect(),
             false => vec![counts.sum()],
         };
-        let share = |start: &mut usize, count| {
+        let next_range = |start: &mut usize, count| {
             *start += count;
             Some(*start - count..*start)
         };
-        counts.into_iter().scan(0, share).collect()
+        counts.into_iter().scan(0, next_range).collect()
     }
 }
 
@@ -155,15 +161,15 @@ impl AcceptedRecipient {
             Some(to) => accounts.insert(to.account),
             None => !(has_mailbox && is_junk(verdict)),
         };
-        let all = self.destinations.drain(..).zip(self.verdicts.drain(..));
-        (self.destinations, self.verdicts) = all.filter(stays).unzip();
+        let addressees = self.destinations.drain(..).zip(self.verdicts.drain(..));
+        (self.destinations, self.verdicts) = addressees.filter(stays).unzip();
     }
 }
 
 /// Returns the account that would forward the message to `destination`, if its own sender list rejects the message.
 fn rejecting_forwarder(destination: &Destination, verdict: &Verdict) -> Option<cluster_directory::Recipient> {
     let mut forwarders = destination.forwarders().iter();
-    let forwarder = forwarders.find(|by| Some(by.account) == verdict.unwanted_by)?;
+    let forwarder = forwarders.find(|candidate| Some(candidate.account) == verdict.unwanted_by)?;
     Some(cluster_directory::Recipient {
         account: forwarder.account,
         group: forwarder.group,

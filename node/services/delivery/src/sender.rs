@@ -15,7 +15,7 @@ use node_base::clock::now_ms;
 use tokio::time::timeout;
 
 use super::Refusal;
-use super::limits::FOREIGN_FROM_NOTED_WITHIN;
+use super::limits::FOREIGN_FROM_RECORD_TIMEOUT;
 
 /// Whether every account may send as anybody from `peer`.
 pub fn is_send_as_host(policy: &Policy, peer: IpAddr) -> bool {
@@ -40,10 +40,10 @@ pub async fn check_sender(
         return Ok(());
     };
     let address = mailbox.address().ok_or(Refusal::SenderNotOwned)?;
-    let may = is_send_as_host(&directory.policy(Read::Local).await.map_err(try_later)?, peer)
+    let may_send = is_send_as_host(&directory.policy(Read::Local).await.map_err(try_later)?, peer)
         || directory.may_send_as(account, &address).await.map_err(try_later)?
         || is_send_as_host(&directory.policy(Read::Fresh).await.map_err(try_later)?, peer);
-    if may { Ok(()) } else { Err(Refusal::SenderNotOwned) }
+    if may_send { Ok(()) } else { Err(Refusal::SenderNotOwned) }
 }
 
 /// Checks that `account` may send a message with these authors. A foreign author is recorded, whether or not the policy refuses
@@ -54,13 +54,13 @@ pub(super) async fn check_authors(
     peer: IpAddr,
     authors: Vec<Author>,
 ) -> Result<(), Refusal> {
-    let local = directory.policy(Read::Local).await.map_err(try_later)?;
-    if is_send_as_host(&local, peer) {
+    let local_policy = directory.policy(Read::Local).await.map_err(try_later)?;
+    if is_send_as_host(&local_policy, peer) {
         return Ok(());
     }
     let (mut from, policy) = match first_foreign(directory, account, authors).await {
         Ok(Some((from, policy))) if !is_send_as_host(&policy, peer) => (from, policy),
-        Err(error) if local.refuses_foreign_from => return Err(try_later(error)),
+        Err(error) if local_policy.refuses_foreign_from => return Err(try_later(error)),
         Ok(_) | Err(_) => return Ok(()),
     };
     from.truncate(from.floor_char_boundary(FOREIGN_FROM_BYTES_MAX));
@@ -70,7 +70,7 @@ pub(super) async fn check_authors(
         peer: peer.to_string(),
     };
     let recording = tokio::spawn(record_foreign_from(directory.clone(), command));
-    if let Ok(Ok(Err(error))) = timeout(FOREIGN_FROM_NOTED_WITHIN, recording).await {
+    if let Ok(Ok(Err(error))) = timeout(FOREIGN_FROM_RECORD_TIMEOUT, recording).await {
         tracing::debug!(%account, %error, "failed to record a foreign From field");
     }
     if policy.refuses_foreign_from {
@@ -99,8 +99,8 @@ async fn first_foreign(
 
 async fn record_foreign_from(directory: Directory, command: RecordForeignFrom) -> anyhow::Result<()> {
     if directory.level(Read::Local).await? >= Level::ACCOUNT_RULES {
-        let sending = directory.send_as_state(command.account, Read::Local).await?;
-        if sending.should_record(&command.from, now_ms()) {
+        let send_as_state = directory.send_as_state(command.account, Read::Local).await?;
+        if send_as_state.should_record(&command.from, now_ms()) {
             directory.change(command).await?;
         }
     }
@@ -123,7 +123,7 @@ mod tests {
 
     #[tokio::test]
     async fn foreign_from_is_not_refused_permanently_without_a_leader() {
-        for (refuses, peer, with_leader, without) in [
+        for (refuses, peer, with_leader, without_leader) in [
             (true, [192, 0, 2, 7], Err(Refusal::FromNotOwned), Err(Refusal::TryLater)),
             (true, [10, 1, 2, 3], Ok(()), Ok(())),
             (false, [192, 0, 2, 7], Ok(()), Ok(())),
@@ -141,7 +141,7 @@ mod tests {
             let check = || check_authors(&directory, AccountId(1), peer.into(), vec![boss.clone()]);
             assert_eq!(check().await, with_leader);
             group.set(GroupId::SYSTEM, Fault::NoLeader);
-            assert_eq!(check().await, without);
+            assert_eq!(check().await, without_leader);
         }
     }
 }

@@ -28,14 +28,14 @@ const BASE32: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
 /// Characters of a hash: 40 bits, enough against an attacker who gets one guess per RCPT.
 const HASH_LEN: usize = 8;
 /// Takes the place of the sender's domain in a short address. No other site has a name without a dot.
-const SHORT: &str = "short";
+const SHORT_DOMAIN: &str = "short";
 
 /// The SRS keys of the cluster: the current key first, then former keys.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct SrsKeys {
     keys: Vec<[u8; KEY_LEN]>,
     /// When the current key was created.
-    made_ms: u64,
+    created_ms: u64,
 }
 
 /// Whether a local part looks like a rewritten one.
@@ -53,7 +53,7 @@ pub(super) fn is_short_enough(address: &Mailbox) -> bool {
 
 /// The token, if `original` was decoded from a short address.
 pub(super) fn token_in(original: &Mailbox) -> Option<SenderToken> {
-    let is_short = matches!(original.host(), Host::Domain(domain) if domain.as_str() == SHORT);
+    let is_short = matches!(original.host(), Host::Domain(domain) if domain.as_str() == SHORT_DOMAIN);
     let number = u128::from_str_radix(original.local(), 16).ok().filter(|_| is_short)?;
     Some(SenderToken(number.to_be_bytes()))
 }
@@ -68,75 +68,94 @@ impl SrsKeys {
     /// Reads the content of the secret. `None` if it has no key.
     pub(super) fn new(secret: &[u8], made_ms: u64) -> Option<Self> {
         let keys = secret.as_chunks::<KEY_LEN>().0.to_vec();
-        (!keys.is_empty()).then_some(Self { keys, made_ms })
+        (!keys.is_empty()).then_some(Self {
+            keys,
+            created_ms: made_ms,
+        })
     }
 
     /// Returns the SRS address for mail that `local_domain` forwards. `None` if `sender` cannot be encoded: it is too long, or
     /// has no domain.
-    pub(super) fn rewrite(&self, sender: &Mailbox, ours: &Domain, now_ms: u64) -> Option<Mailbox> {
-        let Host::Domain(theirs) = sender.host() else {
+    pub(super) fn rewrite(&self, sender: &Mailbox, local_domain: &Domain, now_ms: u64) -> Option<Mailbox> {
+        let Host::Domain(sender_domain) = sender.host() else {
             return None;
         };
         let (day, local) = (day_stamp(now_ms / DAY_MS), sender.local());
-        let hash = |tag, original: &str| hash(&self.keys[0], tag, &day, original, ours);
+        let hash = |tag, original: &str| hash(&self.keys[0], tag, &day, original, local_domain);
         let to_first_hop = match (strip_tag("SRS0", local), strip_tag("SRS1", local)) {
-            (Some(rest), _) => Some(format!("{theirs}={rest}")),
+            (Some(rest), _) => Some(format!("{sender_domain}={rest}")),
             (_, Some(rest)) => rest[1..].split_once('=').map(|(_, original)| original.to_owned()),
             _ => None,
         };
         let local = match to_first_hop.filter(|original| target("SRS0", original).is_some()) {
             Some(original) => format!("SRS1={}{day}={original}", hash("SRS1", &original)),
             None => {
-                let original = format!("{theirs}={local}");
+                let original = format!("{sender_domain}={local}");
                 format!("SRS0={}={day}={original}", hash("SRS0", &original))
             }
         };
-        Mailbox::new(local, Host::Domain(ours.clone()))
+        Mailbox::new(local, Host::Domain(local_domain.clone()))
     }
 
     /// A short address for `sender`, and what has to be stored for it. `None` if the sender has no domain.
-    pub(super) fn shorten(&self, sender: &Mailbox, ours: &Domain, now_ms: u64) -> Option<(Mailbox, StoredSender)> {
+    pub(super) fn shorten(
+        &self,
+        sender: &Mailbox,
+        local_domain: &Domain,
+        now_ms: u64,
+    ) -> Option<(Mailbox, StoredSender)> {
         let Host::Domain(_) = sender.host() else {
             return None;
         };
         let hash = blake3::keyed_hash(&self.keys[0], format!("token\0{sender}").as_bytes());
         let token = SenderToken(*hash.as_bytes().first_chunk()?);
-        let short = Mailbox::parse(&format!("{:032x}@{SHORT}", u128::from_be_bytes(token.0)))?;
+        let short = Mailbox::parse(&format!("{:032x}@{SHORT_DOMAIN}", u128::from_be_bytes(token.0)))?;
         let sender = sender.clone();
-        Some((self.rewrite(&short, ours, now_ms)?, StoredSender { token, sender }))
+        Some((
+            self.rewrite(&short, local_domain, now_ms)?,
+            StoredSender { token, sender },
+        ))
     }
 
     /// Returns the address that a bounce to `address` goes to. `None` unless this cluster created `address` recently.
     pub(super) fn reverse(&self, address: &Mailbox, now_ms: u64) -> Option<Mailbox> {
-        let Host::Domain(ours) = address.host() else {
+        let Host::Domain(local_domain) = address.host() else {
             return None;
         };
-        let (tag, signed, day, original, prefix) = match strip_tag("SRS0", address.local()) {
+        let (tag, signature, day, original, prefix) = match strip_tag("SRS0", address.local()) {
             Some(rest) => {
-                let (signed, rest) = rest[1..].split_once('=')?;
+                let (signature, rest) = rest[1..].split_once('=')?;
                 let (day, original) = rest.split_once('=')?;
-                ("SRS0", signed, day, original, "")
+                ("SRS0", signature, day, original, "")
             }
             None => {
-                let (both, original) = strip_tag("SRS1", address.local())?[1..].split_once('=')?;
-                let (signed, day) = both.split_at_checked(HASH_LEN)?;
-                ("SRS1", signed, day, original, "SRS0")
+                let (hash_and_day, original) = strip_tag("SRS1", address.local())?[1..].split_once('=')?;
+                let (signature, day) = hash_and_day.split_at_checked(HASH_LEN)?;
+                ("SRS1", signature, day, original, "SRS0")
             }
         };
         let today = now_ms / DAY_MS;
         // The clock of another node may be past midnight already.
-        let made_on =
-            (today.saturating_sub(SRS_DAYS)..=today + 1).find(|at| day_stamp(*at).eq_ignore_ascii_case(day))?;
+        let creation_day = (today.saturating_sub(SRS_DAYS)..=today + 1)
+            .find(|candidate| day_stamp(*candidate).eq_ignore_ascii_case(day))?;
         // A removed node knows the former keys, so they are valid only for addresses created before the rotation.
-        let usable = if made_on <= self.made_ms / DAY_MS {
+        let usable_keys = if creation_day <= self.created_ms / DAY_MS {
             self.keys.len()
         } else {
             1
         };
-        let signed = signed.to_ascii_lowercase();
-        let fits =
-            |key| verify_slices_are_equal(hash(key, tag, day, original, ours).as_bytes(), signed.as_bytes()).is_ok();
-        self.keys[..usable].iter().any(fits).then(|| target(prefix, original))?
+        let signature = signature.to_ascii_lowercase();
+        let is_signed_by = |key| {
+            verify_slices_are_equal(
+                hash(key, tag, day, original, local_domain).as_bytes(),
+                signature.as_bytes(),
+            )
+            .is_ok()
+        };
+        self.keys[..usable_keys]
+            .iter()
+            .any(is_signed_by)
+            .then(|| target(prefix, original))?
     }
 }
 
@@ -155,9 +174,11 @@ fn letter(bits: u64) -> char {
     char::from(BASE32[(bits % 32) as usize])
 }
 
-fn hash(key: &[u8; KEY_LEN], tag: &str, day: &str, original: &str, ours: &Domain) -> String {
+fn hash(key: &[u8; KEY_LEN], tag: &str, day: &str, original: &str, local_domain: &Domain) -> String {
     // NUL is a safe separator, because no part contains a control character.
-    let text = [tag, day, original, ours.as_str()].join("\0").to_ascii_lowercase();
+    let text = [tag, day, original, local_domain.as_str()]
+        .join("\0")
+        .to_ascii_lowercase();
     let hash = blake3::keyed_hash(key, text.as_bytes());
     hash.as_bytes()[..HASH_LEN]
         .iter()
@@ -182,18 +203,20 @@ mod tests {
     }
 
     fn rewritten(keys: &SrsKeys, sender: &str, now_ms: u64) -> String {
-        let ours = Domain::new("ours.org").unwrap();
-        keys.rewrite(&mailbox(sender), &ours, now_ms).unwrap().to_string()
+        let local_domain = Domain::new("ours.org").unwrap();
+        keys.rewrite(&mailbox(sender), &local_domain, now_ms)
+            .unwrap()
+            .to_string()
     }
 
-    fn back(keys: &SrsKeys, address: &str, now_ms: u64) -> Option<String> {
+    fn reversed(keys: &SrsKeys, address: &str, now_ms: u64) -> Option<String> {
         keys.reverse(&mailbox(address), now_ms).map(|to| to.to_string())
     }
 
     #[test]
     fn a_bounce_finds_the_sender_or_the_first_forwarder() {
         let keys = keys(&[1], 0);
-        for (sender, tag, end, way_back) in [
+        for (sender, tag, end, bounce_target) in [
             ("Ann=x+y@a.org", "SRS0=", "=ra=a.org=Ann=x+y", "Ann=x+y@a.org"),
             (
                 "SRS0=h=t=a.org=ann@b.org",
@@ -211,9 +234,13 @@ mod tests {
         ] {
             let address = rewritten(&keys, sender, NOW);
             assert_eq!(address, format!("{tag}{}{end}@ours.org", &address[5..][..HASH_LEN]));
-            assert_eq!(back(&keys, &address, NOW).as_deref(), Some(way_back));
+            assert_eq!(reversed(&keys, &address, NOW).as_deref(), Some(bounce_target));
             for changed in [address.to_lowercase(), address.to_uppercase()] {
-                assert!(back(&keys, &changed, NOW).unwrap().eq_ignore_ascii_case(way_back));
+                assert!(
+                    reversed(&keys, &changed, NOW)
+                        .unwrap()
+                        .eq_ignore_ascii_case(bounce_target)
+                );
             }
         }
         let long = mailbox(&format!("{}@a.org", "x".repeat(mail_model::LOCAL_BYTES_MAX)));
@@ -225,8 +252,8 @@ mod tests {
         let keys = keys(&[1], 0);
         for sender in ["ann@a.org", "SRS0=h=t=a.org=ann@b.org"] {
             let address = rewritten(&keys, sender, NOW);
-            assert!(back(&keys, &address, NOW + SRS_DAYS * DAY_MS).is_some());
-            assert_eq!(back(&keys, &address, NOW + (SRS_DAYS + 1) * DAY_MS), None);
+            assert!(reversed(&keys, &address, NOW + SRS_DAYS * DAY_MS).is_some());
+            assert_eq!(reversed(&keys, &address, NOW + (SRS_DAYS + 1) * DAY_MS), None);
             let hash = &address[5..][..HASH_LEN];
             for (part, other) in [
                 ("ann", "eve"),
@@ -235,16 +262,16 @@ mod tests {
                 ("@ours", "@also"),
                 (hash, ""),
             ] {
-                assert_eq!(back(&keys, &address.replace(part, other), NOW), None, "{part}");
+                assert_eq!(reversed(&keys, &address.replace(part, other), NOW), None, "{part}");
             }
         }
     }
 
     #[test]
     fn former_key_is_valid_only_for_addresses_made_before_rotation() {
-        let (former, present) = (keys(&[1], 0), keys(&[2, 1], NOW));
+        let (former, current) = (keys(&[1], 0), keys(&[2, 1], NOW));
         let later = NOW + 2 * DAY_MS;
-        assert!(back(&present, &rewritten(&former, "ann@a.org", NOW), later).is_some());
-        assert_eq!(back(&present, &rewritten(&former, "ann@a.org", later), later), None);
+        assert!(reversed(&current, &rewritten(&former, "ann@a.org", NOW), later).is_some());
+        assert_eq!(reversed(&current, &rewritten(&former, "ann@a.org", later), later), None);
     }
 }

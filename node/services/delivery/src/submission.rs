@@ -11,8 +11,8 @@ use super::{Refusal, Transaction};
 
 /// A submitted message that is being received.
 pub(super) struct Submission {
-    completion: MessageRewriter,
-    sent: blake3::Hasher,
+    rewriter: MessageRewriter,
+    sent_hasher: blake3::Hasher,
 }
 
 /// The result of finishing a submitted message.
@@ -37,35 +37,35 @@ impl Submission {
             from: matches!(sender, ReversePath::Mailbox(_)).then(|| sender.to_string()),
         };
         Self {
-            completion: match may_be_signed {
+            rewriter: match may_be_signed {
                 true => MessageRewriter::for_signing(additions),
                 false => MessageRewriter::new(additions),
             },
-            sent: blake3::Hasher::new(),
+            sent_hasher: blake3::Hasher::new(),
         }
     }
 
     /// Takes the client's next bytes, and returns those that are ready to be stored.
     pub(super) fn push(&mut self, bytes: &[u8]) -> Vec<u8> {
         let mut ready = Vec::with_capacity(bytes.len());
-        self.sent.update(bytes);
-        self.completion.push(bytes, &mut ready);
+        self.sent_hasher.update(bytes);
+        self.rewriter.push(bytes, &mut ready);
         ready
     }
 
     pub(super) fn held_bytes(&self) -> u64 {
-        self.completion.buffered_bytes() as u64
+        self.rewriter.buffered_bytes() as u64
     }
 
     pub(super) fn finish(self) -> Result<Submitted, Refusal> {
         let mut rest = Vec::new();
         let authors = self
-            .completion
+            .rewriter
             .finish(&mut rest)
             .map_err(|HeaderTooLarge| Refusal::HeaderTooLarge)?;
         Ok(Submitted {
             rest,
-            sent_hash: self.sent.finalize().into(),
+            sent_hash: self.sent_hasher.finalize().into(),
             authors,
         })
     }

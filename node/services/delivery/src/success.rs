@@ -17,7 +17,7 @@ use tokio::time::{Instant, timeout_at};
 
 use super::limits::ORCPT_BYTES_MAX;
 use super::outcome::{Outcome, StoredIn};
-use super::record::text_of;
+use super::record::sender_text;
 use super::resolve::{Destination, RemoteReason};
 use super::transaction::AcceptedRecipient;
 use super::{Answer, Notifier, NotifyError, Transaction};
@@ -49,12 +49,12 @@ impl AcceptedRecipient {
     /// The DSN parameters for a forwarded destination. Their ORCPT names this recipient, because the sender knows no other
     /// address (RFC 3461 5.2.1).
     pub(super) fn forwarded_dsn(&self) -> RecipientDsn {
-        let (kind, address) = typed_address(&self.given.to_string());
+        let (kind, address) = typed_address(&self.path.to_string());
         let escaped = address.matches(['+', '=', ' ']).count();
-        let own = Some(format!("{kind};{address}")).filter(|own| own.len() + 2 * escaped <= ORCPT_BYTES_MAX);
+        let orcpt = Some(format!("{kind};{address}")).filter(|orcpt| orcpt.len() + 2 * escaped <= ORCPT_BYTES_MAX);
         let dsn = self.downstream_dsn();
         RecipientDsn {
-            original: dsn.original.or(own),
+            original: dsn.original.or(orcpt),
             ..dsn
         }
     }
@@ -76,7 +76,7 @@ impl Transaction {
         &self,
         outcomes: &[Outcome],
         answers: &[Answer],
-        beginning: &[u8],
+        message_head: &[u8],
         deadline: Instant,
     ) {
         // Clients that are offered the DSN extension get one reply for all recipients.
@@ -85,16 +85,16 @@ impl Transaction {
             _ => return,
         };
         let (mut delivered, mut expanded) = (Vec::new(), Vec::new());
-        let mut left = outcomes;
+        let mut remaining = outcomes;
         for recipient in &self.recipients {
-            let Some((own, others)) = left.split_at_checked(recipient.destinations.len()) else {
+            let Some((recipient_outcomes, others)) = remaining.split_at_checked(recipient.destinations.len()) else {
                 break;
             };
-            left = others;
-            match own {
+            remaining = others;
+            match recipient_outcomes {
                 _ if !recipient.dsn.effective_notify().success => {}
                 _ if recipient.is_expanded() => expanded.push(recipient),
-                [Ok(StoredIn::Local(Accepted::Placed(_)))] => delivered.push(recipient),
+                [Ok(StoredIn::Local(Accepted::Stored(_)))] => delivered.push(recipient),
                 _ => {}
             }
         }
@@ -103,7 +103,7 @@ impl Transaction {
             if recipients.is_empty() {
                 continue;
             }
-            match timeout_at(deadline, self.send_success_dsn(id, action, &recipients, beginning)).await {
+            match timeout_at(deadline, self.send_success_dsn(id, action, &recipients, message_head)).await {
                 Ok(Ok(())) => {}
                 Ok(Err(error)) => {
                     tracing::warn!(id = self.id_text, %error, "failed to send the success DSN, it is dropped")
@@ -118,17 +118,17 @@ impl Transaction {
         id: DeliveryId,
         action: DsnAction,
         recipients: &[&AcceptedRecipient],
-        beginning: &[u8],
+        message_head: &[u8],
     ) -> Result<(), NotifyError> {
         let notifier = Notifier::new(&self.context);
-        let here = self.accounts().map(|(_, account)| account.group).next();
+        let local_group = self.accounts().map(|(_, account)| account.group).next();
         let (Some(dsn_recipients), Some(group)) = (
             notifier.resolve_sender(&self.dsn_target()).await?,
-            self.outbound_group.or(here),
+            self.outbound_group.or(local_group),
         ) else {
             return Ok(());
         };
-        let addresses: Vec<_> = recipients.iter().map(|recipient| recipient.given.to_string()).collect();
+        let addresses: Vec<_> = recipients.iter().map(|recipient| recipient.path.to_string()).collect();
         let reported = recipients
             .iter()
             .zip(&addresses)
@@ -141,17 +141,17 @@ impl Transaction {
                 is_reply: false,
                 remote: None,
             });
-        let mark = if action == DsnAction::Delivered {
+        let action_name = if action == DsnAction::Delivered {
             "delivered"
         } else {
             "expanded"
         };
         let date = self.context.zone.now();
-        let notice = Dsn {
+        let report = Dsn {
             host: self.context.settings.host.as_str(),
             id: &id.to_string(),
-            id_suffix: mark,
-            to: &text_of(&self.sender),
+            id_suffix: action_name,
+            to: &sender_text(&self.sender),
             dsn: &self.dsn,
             arrived: date,
             date,
@@ -159,9 +159,9 @@ impl Transaction {
             recipients: &reported.collect::<Vec<_>>(),
             remark: None,
         };
-        let bytes = &notice.message(beginning);
-        let hash = blake3::derive_key(mark, &id.0);
-        let key = DeliveryKey(std::array::from_fn(|at| hash[at]));
+        let bytes = &report.message(message_head);
+        let hash = blake3::derive_key(action_name, &id.0);
+        let key = DeliveryKey(std::array::from_fn(|index| hash[index]));
         notifier
             .send(&dsn_recipients, &GeneratedMessage { bytes, date, key }, group)
             .await

@@ -21,7 +21,7 @@ impl Transaction {
             protocol: &self.origin.protocol,
             id: &self.id_text,
             only_recipient: match self.recipients.as_slice() {
-                [only] => Some(&only.given),
+                [only] => Some(&only.path),
                 _ => None,
             },
             date,

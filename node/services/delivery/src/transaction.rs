@@ -13,11 +13,11 @@ use node_base::clock::now_ms;
 use screening::{Disposition, Pending, Verdict};
 use tokio::time::{Instant, timeout_at};
 
-use super::limits::{ACCOUNTS_MAX, STORED_WITHIN};
+use super::limits::{ACCOUNTS_MAX, STORE_TIMEOUT};
 use super::outcome::{Failure, Outcome};
 use super::place::place;
 use super::quota::{QuotaCheck, check_quotas};
-use super::record::{MessageInfo, text_of};
+use super::record::{MessageInfo, sender_text};
 use super::resolve::{Destination, has_remote_members};
 use super::sender::check_authors;
 use super::submission::Submission;
@@ -42,7 +42,7 @@ pub struct Origin {
     pub hello: Option<String>,
     /// Whether the sender gets a reply for each recipient. Otherwise one reply covers all of them, and deliveries to unreachable
     /// groups may be queued.
-    pub answers_each: bool,
+    pub replies_per_recipient: bool,
     /// Maps a refusal to the protocol's reply, in the form of the delivery log.
     pub refusal_outcome: fn(Refusal) -> delivery_log::LoggedOutcome,
 }
@@ -79,7 +79,7 @@ pub struct Transaction {
     has_full_members: bool,
     /// Whether the directory has reached the level at which it reports forwarding accounts. The level is read only when it
     /// decides whether mail for a full account may be queued.
-    knows_forwarders: bool,
+    has_forwarding_level: bool,
     /// Whether the only recipient is an SRS address and the message is not a bounce, as in a sender verification.
     pub(super) is_verification_only: bool,
     /// Groups that did not report their accounts' quotas in time.
@@ -89,7 +89,7 @@ pub struct Transaction {
 /// A recipient that was accepted.
 pub(super) struct AcceptedRecipient {
     /// The recipient address as the client gave it.
-    pub(super) given: ForwardPath,
+    pub(super) path: ForwardPath,
     /// The DSNs that the client requests.
     pub(super) dsn: RecipientDsn,
     /// The destinations of this recipient. Never empty.
@@ -143,7 +143,7 @@ impl Transaction {
             client_name: None,
             is_sender_confirmed: false,
             has_full_members: false,
-            knows_forwarders: false,
+            has_forwarding_level: false,
             is_verification_only: false,
             unresponsive_groups: BTreeSet::new(),
         }
@@ -153,21 +153,21 @@ impl Transaction {
     ///
     /// # Errors
     /// Why the recipient is refused. The other recipients are unaffected.
-    pub async fn add_recipient(&mut self, given: ForwardPath, dsn: RecipientDsn) -> Result<(), Refusal> {
-        let (admitted, destinations) = match self.resolve(&given).await {
+    pub async fn add_recipient(&mut self, path: ForwardPath, dsn: RecipientDsn) -> Result<(), Refusal> {
+        let (admitted, destinations) = match self.resolve(&path).await {
             Ok(destinations) => (self.admit(&destinations).await, destinations),
             Err(refusal) => (Err(refusal), Vec::new()),
         };
         match admitted {
             Ok(()) => self.recipients.push(AcceptedRecipient {
-                given,
+                path,
                 dsn,
                 destinations,
                 verdicts: Vec::new(),
             }),
             Err(refusal) => self.record(
                 &MessageInfo::default(),
-                &given,
+                &path,
                 &destinations,
                 (self.origin.refusal_outcome)(refusal),
                 None,
@@ -186,16 +186,16 @@ impl Transaction {
         // Without a declared size, assume one byte.
         let bytes = self.declared_bytes.unwrap_or(1);
         let quotas = check_quotas(&self.context.store, &accounts, bytes, &mut self.unresponsive_groups).await;
-        let has_others = has_remote_members(destinations);
+        let has_remote_targets = has_remote_members(destinations);
         // Screening may turn an account that only forwards into one that gets the message in Junk.
-        self.knows_forwarders |= destinations.iter().any(|to| !to.forwarders().is_empty());
-        if has_others && !self.knows_forwarders {
+        self.has_forwarding_level |= destinations.iter().any(|to| !to.forwarders().is_empty());
+        if has_remote_targets && !self.has_forwarding_level {
             let level = self.context.directory.level(Read::Local).await;
-            self.knows_forwarders = level.is_ok_and(|level| level >= Level::FORWARDING);
+            self.has_forwarding_level = level.is_ok_and(|level| level >= Level::FORWARDING);
         }
         // Remote members of an alias and accounts under quota get the mail at once. For accounts over quota, the mail is queued
         // until they have space.
-        if quotas.is_empty() || quotas.contains(&QuotaCheck::Fits) || has_others && self.knows_forwarders {
+        if quotas.is_empty() || quotas.contains(&QuotaCheck::Fits) || has_remote_targets && self.has_forwarding_level {
             self.has_full_members |= quotas.iter().any(|quota| *quota != QuotaCheck::Fits);
             return Ok(());
         }
@@ -207,7 +207,7 @@ impl Transaction {
 
     /// See [`mailstore::front::Outgoing::has_alias_members`].
     pub(super) fn has_alias_members(&self) -> bool {
-        self.knows_forwarders
+        self.has_forwarding_level
             && self
                 .recipients
                 .iter()
@@ -229,7 +229,7 @@ impl Transaction {
     pub(super) fn screened(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Destination, Option<&Verdict>)> {
         self.recipients.iter().flat_map(|recipient| {
             let destinations = recipient.destinations.iter().enumerate();
-            destinations.map(move |(at, destination)| (recipient, destination, recipient.verdicts.get(at)))
+            destinations.map(move |(index, destination)| (recipient, destination, recipient.verdicts.get(index)))
         })
     }
 
@@ -250,7 +250,7 @@ impl Transaction {
         let writer = self.context.store.body_writer(groups).with_utf8(self.origin.is_utf8());
         let signing = self.begin_signing();
         let submission = self
-            .is_own()
+            .is_from_trusted_client()
             .then(|| Box::new(Submission::new(self, signing.is_some())));
         let wants_success = self
             .recipients
@@ -259,7 +259,7 @@ impl Transaction {
         let mut message = Message::new(writer, submission, self.origin.relayer.is_some(), wants_success);
         message.signing = signing;
         message.content = self.begin_screening();
-        message.forgeries = self.context.screening.forgeries().map(Box::new);
+        message.forgery_filter = self.context.screening.forged_results_filter().map(Box::new);
         message
     }
 
@@ -268,7 +268,7 @@ impl Transaction {
         let message_id = message.as_mut().and_then(Message::message_id);
         let info = MessageInfo { message_id, bytes: 0 };
         for recipient in &self.recipients {
-            self.record(&info, &recipient.given, &recipient.destinations, outcome.clone(), None);
+            self.record(&info, &recipient.path, &recipient.destinations, outcome.clone(), None);
         }
         if let Some(message) = message {
             message.abort();
@@ -298,7 +298,7 @@ impl Transaction {
 
     /// Accepts a message for all recipients that remain after screening.
     async fn accept(mut self, mut message: Message, bytes: u64) -> Delivered {
-        let deadline = Instant::now() + STORED_WITHIN;
+        let deadline = Instant::now() + STORE_TIMEOUT;
         if message.is_submitted() {
             let checked = Box::pin(timeout_at(deadline, self.end_submission(&mut message)));
             if let Err(refusal) = checked.await.unwrap_or(Err(Refusal::TryLater)) {
@@ -353,7 +353,7 @@ impl Transaction {
 
     fn refuse_message(self, message: Message, refusal: Refusal) -> Delivered {
         let outcome = (self.origin.refusal_outcome)(refusal);
-        let count = if self.origin.answers_each {
+        let count = if self.origin.replies_per_recipient {
             self.recipients.len()
         } else {
             1
@@ -373,17 +373,17 @@ impl Transaction {
         let quotas = self.check_quotas_for(info.bytes).await;
         // With one reply for all recipients, nothing goes to other sites unless the local accounts get the message, or it can be
         // queued for them.
-        let may_leave = self.outbound_group.is_some()
-            && (quotas.is_empty() || self.origin.answers_each || self.has_alias_members());
-        if !quotas.contains(&QuotaCheck::Fits) && !may_leave {
+        let may_send_outbound = self.outbound_group.is_some()
+            && (quotas.is_empty() || self.origin.replies_per_recipient || self.has_alias_members());
+        if !quotas.contains(&QuotaCheck::Fits) && !may_send_outbound {
             tokio::spawn(body.abort());
             let failure = |quota| match quota {
                 QuotaCheck::ExceedsQuota => Failure::ExceedsQuota,
                 QuotaCheck::Fits | QuotaCheck::Full => Failure::Full,
             };
-            let first = quotas.first().copied().map_or(Failure::TimedOut, failure);
-            let here = quotas.into_iter().map(|quota| Err(failure(quota)));
-            return (self.outcomes(here, &Err(first)), None);
+            let first_failure = quotas.first().copied().map_or(Failure::TimedOut, failure);
+            let local_outcomes = quotas.into_iter().map(|quota| Err(failure(quota)));
+            return (self.outcomes(local_outcomes, &Err(first_failure)), None);
         }
         let Ok((delivery, recipients)) = self.delivery(&quotas, info, signatures).await else {
             tokio::spawn(body.abort());
@@ -394,12 +394,13 @@ impl Transaction {
     }
 
     /// Builds the outcomes of all addressees from those of the local accounts, in order, and one shared outcome for all others.
-    fn outcomes(&self, here: impl IntoIterator<Item = Outcome>, others: &Outcome) -> Vec<Outcome> {
-        let mut here = here.into_iter();
-        let of = |(_, destination): (_, &Destination)| destination.account().and_then(|_| here.next());
+    fn outcomes(&self, local_outcomes: impl IntoIterator<Item = Outcome>, others: &Outcome) -> Vec<Outcome> {
+        let mut local_outcomes = local_outcomes.into_iter();
+        let next_local_outcome =
+            |(_, destination): (_, &Destination)| destination.account().and_then(|_| local_outcomes.next());
         self.addressees()
-            .map(of)
-            .map(|own| own.unwrap_or_else(|| others.clone()))
+            .map(next_local_outcome)
+            .map(|outcome| outcome.unwrap_or_else(|| others.clone()))
             .collect()
     }
 
@@ -425,9 +426,9 @@ impl Transaction {
             id: self.id,
             date,
             received_ms: self.began_ms,
-            sender: Some(text_of(&self.sender)),
+            sender: Some(sender_text(&self.sender)),
             message_id: info.message_id.clone(),
-            may_queue: !self.origin.answers_each,
+            may_queue: !self.origin.replies_per_recipient,
             outgoing: self.outgoing(date, signatures, quotas).await?,
         };
         let received = self.received(date).field();
@@ -439,7 +440,7 @@ impl Transaction {
                 account: account.account,
                 group: account.group,
                 prefix: self.prefix(&received, account, verdict),
-                path: recipient.given.to_string(),
+                path: recipient.path.to_string(),
                 has_free_quota: *quota == QuotaCheck::Fits,
                 requested_dsn: self.requested_dsn(recipient),
                 is_junk: verdict.is_some_and(|verdict| verdict.disposition == Disposition::Junk),
@@ -452,7 +453,7 @@ impl Transaction {
 fn with_refusals(answers: Vec<Answer>, refusals: &[Option<Refusal>]) -> Vec<Answer> {
     let mut answers = answers.into_iter();
     let answer = |refusal: &Option<Refusal>| refusal.map(Answer::Refused).or_else(|| answers.next());
-    let mut all = Vec::from_iter(refusals.iter().filter_map(answer));
-    all.extend(answers);
-    all
+    let mut merged = Vec::from_iter(refusals.iter().filter_map(answer));
+    merged.extend(answers);
+    merged
 }

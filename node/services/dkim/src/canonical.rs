@@ -7,7 +7,7 @@ use std::mem::take;
 
 use aws_lc_rs::digest::{Context, SHA256};
 
-use super::limits::HASHED_AT_ONCE_BYTES;
+use super::limits::HASH_BUFFER_BYTES;
 
 /// The line ending of messages and of their canonical forms.
 pub const CRLF: &[u8] = b"\r\n";
@@ -32,7 +32,7 @@ pub struct Field<'a> {
 
 impl Field<'_> {
     /// Whether the field has this name, ignoring case and white space before the colon.
-    pub fn is(&self, name: &str) -> bool {
+    pub fn has_name(&self, name: &str) -> bool {
         self.name.trim_ascii_end().eq_ignore_ascii_case(name.as_bytes())
     }
 
@@ -52,7 +52,9 @@ impl Field<'_> {
 pub fn fields(mut header: &[u8]) -> Vec<Field<'_>> {
     let mut fields = Vec::new();
     while !header.is_empty() {
-        let end = header.windows(2).position(|two| two[0] == b'\n' && !is_blank(&two[1]));
+        let end = header
+            .windows(2)
+            .position(|pair| pair[0] == b'\n' && !is_blank(&pair[1]));
         let (field, rest) = header.split_at(end.map_or(header.len(), |end| end + 1));
         fields.extend(field.iter().position(|byte| *byte == b':').map(|colon| Field {
             name: &field[..colon],
@@ -72,9 +74,9 @@ pub fn is_blank(byte: &u8) -> bool {
 pub struct Body {
     form: Form,
     hash: Context,
-    ready: Vec<u8>,
-    line_ends: u64,
-    has_blank: bool,
+    buffer: Vec<u8>,
+    pending_line_ends: u64,
+    has_pending_blank: bool,
     has_text: bool,
 }
 
@@ -84,9 +86,9 @@ impl Body {
         Self {
             form,
             hash: Context::new(&SHA256),
-            ready: Vec::new(),
-            line_ends: 0,
-            has_blank: false,
+            buffer: Vec::new(),
+            pending_line_ends: 0,
+            has_pending_blank: false,
             has_text: false,
         }
     }
@@ -96,26 +98,26 @@ impl Body {
         for piece in bytes.split_inclusive(|byte| matches!(byte, b'\r' | b'\n')) {
             match piece {
                 [text @ .., b'\n'] => {
-                    self.text(text);
+                    self.push_text(text);
                     self.end_line();
                 }
-                [text @ .., b'\r'] | text => self.text(text),
+                [text @ .., b'\r'] | text => self.push_text(text),
             }
         }
     }
 
     /// Hashes more text of the current line.
-    fn text(&mut self, text: &[u8]) {
+    fn push_text(&mut self, text: &[u8]) {
         let is_relaxed = self.form == Form::Relaxed;
-        for (at, word) in text.split(|byte| is_relaxed && is_blank(byte)).enumerate() {
-            self.has_blank |= at > 0;
+        for (index, word) in text.split(|byte| is_relaxed && is_blank(byte)).enumerate() {
+            self.has_pending_blank |= index > 0;
             if word.is_empty() {
                 continue;
             }
-            for _ in 0..take(&mut self.line_ends) {
+            for _ in 0..take(&mut self.pending_line_ends) {
                 self.write(CRLF);
             }
-            if take(&mut self.has_blank) {
+            if take(&mut self.has_pending_blank) {
                 self.write(b" ");
             }
             self.write(word);
@@ -124,8 +126,8 @@ impl Body {
     }
 
     fn end_line(&mut self) {
-        self.line_ends += 1;
-        self.has_blank = false;
+        self.pending_line_ends += 1;
+        self.has_pending_blank = false;
     }
 
     /// Returns the SHA-256 hash of the body.
@@ -133,16 +135,16 @@ impl Body {
         if self.has_text || self.form == Form::Simple {
             self.write(CRLF);
         }
-        self.hash.update(&self.ready);
+        self.hash.update(&self.buffer);
         self.hash.finish().as_ref().to_vec()
     }
 
     fn write(&mut self, bytes: &[u8]) {
-        if self.ready.len() + bytes.len() <= HASHED_AT_ONCE_BYTES {
-            return self.ready.extend_from_slice(bytes);
+        if self.buffer.len() + bytes.len() <= HASH_BUFFER_BYTES {
+            return self.buffer.extend_from_slice(bytes);
         }
-        self.hash.update(&self.ready);
+        self.hash.update(&self.buffer);
         self.hash.update(bytes);
-        self.ready.clear();
+        self.buffer.clear();
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use cluster_config::sending::Algorithm;
 use cluster_directory::{Directory, DkimDomain, DkimKeys, Read, SecretName};
 use mail_model::{Domain, GroupId, Level};
@@ -13,24 +14,29 @@ use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 use super::key::Signer;
-use super::limits::DKIM_EVERY;
+use super::limits::DKIM_POLL_INTERVAL;
 use super::{Dkim, KeyState};
 
 /// Reloads the DKIM keys when the directory changes.
 pub struct DkimFollower(pub Arc<NodeContext>, pub Directory, pub Dkim);
 
+#[async_trait]
 impl Worker for DkimFollower {
     const NAME: &'static str = "dkim";
 
     async fn work(&self) {
-        self.0.machines.wait_for_level(Level::MAIL_OUT).await;
+        self.0.machines.wait_for_level(Level::OUTBOUND_MAIL).await;
         let replicator = &self.0.replicator;
         loop {
             let applied = replicator.applied(GroupId::SYSTEM);
             if let Err(error) = self.round().await {
                 tracing::debug!(%error, "failed to read the DKIM keys from the directory, will retry");
             }
-            let _ = timeout(DKIM_EVERY, replicator.wait_applied_beyond(GroupId::SYSTEM, applied)).await;
+            let _ = timeout(
+                DKIM_POLL_INTERVAL,
+                replicator.wait_applied_beyond(GroupId::SYSTEM, applied),
+            )
+            .await;
         }
     }
 }
@@ -43,14 +49,14 @@ impl DkimFollower {
         let keys = directory.dkim_keys(Read::Local).await?;
         let keyring = directory.keyring(SecretName::CertificateKeys, Read::Local).await?;
         let open = |secret| WrappingKeys::open(&secret, local.plan.cluster, &local.key);
-        let wrappers = keyring.secret.and_then(open);
-        let is_unchanged = |old: &KeyState| old.keys == keys && old.wrappers == wrappers;
+        let wrapping_keys = keyring.secret.and_then(open);
+        let is_unchanged = |old: &KeyState| old.keys == keys && old.wrapping_keys == wrapping_keys;
         // A node that has just joined holds mail until it has the secret, instead of sending it unsigned.
-        if (wrappers.is_none() && !keys.pairs.is_empty()) || dkim.0.borrow().as_deref().is_some_and(is_unchanged) {
+        if (wrapping_keys.is_none() && !keys.pairs.is_empty()) || dkim.0.borrow().as_deref().is_some_and(is_unchanged) {
             return Ok(());
         }
         let domains = directory.dkim_domains(Read::Local).await?;
-        let state = spawn_blocking(move || KeyState::open(keys, domains, wrappers)).await?;
+        let state = spawn_blocking(move || KeyState::open(keys, domains, wrapping_keys)).await?;
         dkim.0.send_replace(Some(Arc::new(state)));
         Ok(())
     }
@@ -58,12 +64,16 @@ impl DkimFollower {
 
 impl KeyState {
     /// Blocks while it checks the RSA keys.
-    pub(super) fn open(keys: DkimKeys, domains: BTreeMap<Domain, DkimDomain>, wrappers: Option<WrappingKeys>) -> Self {
+    pub(super) fn open(
+        keys: DkimKeys,
+        domains: BTreeMap<Domain, DkimDomain>,
+        wrapping_keys: Option<WrappingKeys>,
+    ) -> Self {
         let signers = keys.pairs.iter().flat_map(|pair| {
             let open = |algorithm| {
                 Some((
                     (pair.number, algorithm),
-                    Signer::open(pair, algorithm, wrappers.as_ref()?)?,
+                    Signer::open(pair, algorithm, wrapping_keys.as_ref()?)?,
                 ))
             };
             Algorithm::ALL.map(open)
@@ -72,7 +82,7 @@ impl KeyState {
             signers: signers.flatten().collect(),
             keys,
             domains,
-            wrappers,
+            wrapping_keys,
         }
     }
 }

@@ -16,13 +16,16 @@ use rustls::pki_types::PrivateKeyDer;
 use super::signing::Digest;
 
 /// Generates a key pair. Blocks for up to a second.
-pub(super) fn generate(wrappers: &WrappingKeys) -> anyhow::Result<[DkimKey; 2]> {
+pub(super) fn generate(wrapping_keys: &WrappingKeys) -> anyhow::Result<[DkimKey; 2]> {
     // Not every receiver verifies a longer key (RFC 8301 section 3.2).
     let (rsa, ed25519) = (rsa::KeyPair::generate(KeySize::Rsa2048)?, Ed25519KeyPair::generate()?);
     let (rsa_public, rsa_private): (PublicKeyX509Der<'_>, Pkcs8V1Der<'_>) = (rsa.public_key().as_der()?, rsa.as_der()?);
     let key = |public: &[u8], private: &[u8]| {
-        let (public, wrapped) = (public.to_vec(), wrappers.wrap(private)?);
-        anyhow::Ok(DkimKey { public, wrapped })
+        let (public, wrapped) = (public.to_vec(), wrapping_keys.wrap(private)?);
+        anyhow::Ok(DkimKey {
+            public,
+            wrapped_private_key: wrapped,
+        })
     };
     Ok([
         key(rsa_public.as_ref(), rsa_private.as_ref())?,
@@ -39,11 +42,11 @@ pub(super) fn record(pair: &DkimPair, algorithm: Algorithm) -> String {
 /// Returns each selector with the text of its record. Empty until the first key pair exists.
 pub fn records(keys: &DkimKeys) -> Vec<(String, String)> {
     let with_record = |selector: String| {
-        let mut all = keys
+        let mut candidates = keys
             .pairs
             .iter()
             .flat_map(|pair| Algorithm::ALL.map(|algorithm| (pair, algorithm)));
-        let key = all.find(|(pair, algorithm)| algorithm.selector(pair.number) == selector);
+        let key = candidates.find(|(pair, algorithm)| algorithm.selector(pair.number) == selector);
         let text = key.map_or_else(|| NO_KEY.to_owned(), |(pair, algorithm)| record(pair, algorithm));
         (selector, text)
     };
@@ -58,8 +61,8 @@ pub(super) struct Signer {
 
 impl Signer {
     /// Unwraps the private key. Returns `None` if no wrapping key opens it.
-    pub(super) fn open(pair: &DkimPair, algorithm: Algorithm, wrappers: &WrappingKeys) -> Option<Self> {
-        let private = wrappers.unwrap_key(&pair.keys[algorithm as usize].wrapped)?;
+    pub(super) fn open(pair: &DkimPair, algorithm: Algorithm, wrapping_keys: &WrappingKeys) -> Option<Self> {
+        let private = wrapping_keys.unwrap_key(&pair.keys[algorithm as usize].wrapped_private_key)?;
         let key = match algorithm {
             Algorithm::Rsa => RsaKey::from_key_der(PrivateKeyDer::Pkcs8(private.into())).ok()?.into(),
             Algorithm::Ed25519 => Ed25519Key::from_pkcs8_der(&private).ok()?.into(),
@@ -84,8 +87,8 @@ impl Signer {
         };
         let (mut signed, mut field) = (digest.fields.clone(), Vec::new());
         signature.write(&mut signed, false);
-        let made = self.key.sign(signed.as_slice());
-        signature.b = made
+        let sign_result = self.key.sign(signed.as_slice());
+        signature.b = sign_result
             .inspect_err(|error| tracing::warn!(%error, "failed to sign with a DKIM key"))
             .ok()?;
         signature.write(&mut field, true);

@@ -41,7 +41,7 @@ use tokio::time::timeout;
 pub use self::follower::DkimFollower;
 use self::key::Signer;
 pub use self::key::records;
-use self::limits::DKIM_READY_WITHIN;
+use self::limits::DKIM_READY_TIMEOUT;
 pub use self::prefix::Prefix;
 pub use self::report::report;
 pub use self::rotator::DkimRotator;
@@ -57,7 +57,7 @@ struct KeyState {
     keys: DkimKeys,
     domains: BTreeMap<Domain, DkimDomain>,
     /// `None` until the cluster secret has been encrypted for this node.
-    wrappers: Option<WrappingKeys>,
+    wrapping_keys: Option<WrappingKeys>,
     /// The private keys that `wrapping_keys` can unwrap, by pair number and algorithm.
     signers: BTreeMap<(u64, Algorithm), Signer>,
 }
@@ -81,7 +81,7 @@ impl Dkim {
 
     /// Begins to digest a message. `None` if no domain signs.
     pub fn begin(&self) -> Option<Signing> {
-        let is_in_use = |state: &KeyState| state.keys.pairs.iter().any(|pair| pair.domains != [0; 2]);
+        let is_in_use = |state: &KeyState| state.keys.pairs.iter().any(|pair| pair.domain_counts != [0; 2]);
         self.0.borrow().as_deref().is_none_or(is_in_use).then(Signing::new)
     }
 
@@ -91,7 +91,7 @@ impl Dkim {
     /// # Errors
     /// If the keys are not loaded within [`DKIM_READY_TIMEOUT`].
     pub async fn sign(&self, signing: Signing) -> Result<String, NotReady> {
-        let state = timeout(DKIM_READY_WITHIN, self.wait_for_state())
+        let state = timeout(DKIM_READY_TIMEOUT, self.wait_for_state())
             .await
             .map_err(|_| NotReady)?;
         // An RSA signature takes about a millisecond.

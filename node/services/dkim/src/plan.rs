@@ -5,7 +5,7 @@
 use cluster_config::sending::{Algorithm, Signatures};
 use cluster_directory::{DkimDomain, DkimKeys, DkimPair};
 
-use super::limits::{DKIM_LACK_BYTES_MAX, DKIM_ROTATED_AFTER};
+use super::limits::{DKIM_REASON_BYTES_MAX, DKIM_ROTATION_INTERVAL};
 
 /// The next change to the key pairs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,13 +16,13 @@ pub(super) enum KeyAction {
 
 /// `is_secret` tells whether a pair is unknown to all removed nodes. Without a zone an administrator must publish each new pair,
 /// so age alone does not trigger rotation.
-pub(super) fn next(
+pub(super) fn next_action(
     keys: &DkimKeys,
     is_secret: impl Fn(&DkimPair) -> bool,
     has_zone: bool,
     now_ms: u64,
 ) -> Option<KeyAction> {
-    let is_old = |pair: &DkimPair| now_ms.saturating_sub(pair.created_ms) / 1_000 >= DKIM_ROTATED_AFTER.as_secs();
+    let is_old = |pair: &DkimPair| now_ms.saturating_sub(pair.created_ms) / 1_000 >= DKIM_ROTATION_INTERVAL.as_secs();
     let is_due = |pair| keys.is_rotation_requested || !is_secret(pair) || has_zone && is_old(pair);
     match &keys.pairs[..] {
         [] => Some(KeyAction::Generate),
@@ -56,18 +56,18 @@ pub(super) fn select_keys(
         .into_iter()
         .filter(|algorithm| wanted.includes(*algorithm))
     {
-        let at = algorithm as usize;
+        let index = algorithm as usize;
         for (pair, presence) in pairs.iter().zip(presence).rev() {
-            match &presence[at] {
+            match &presence[index] {
                 Presence::Everywhere => {}
-                Presence::Unsure(_) if old.pairs[at] == Some(pair.number) => {}
-                Presence::Unsure(why) | Presence::Nowhere(why) => {
-                    let cut = || why[..why.floor_char_boundary(DKIM_LACK_BYTES_MAX)].to_owned();
-                    new.unused_key_reason.get_or_insert_with(cut);
+                Presence::Unsure(_) if old.pairs[index] == Some(pair.number) => {}
+                Presence::Unsure(reason) | Presence::Nowhere(reason) => {
+                    let truncated_reason = || reason[..reason.floor_char_boundary(DKIM_REASON_BYTES_MAX)].to_owned();
+                    new.unused_key_reason.get_or_insert_with(truncated_reason);
                     continue;
                 }
             }
-            new.pairs[at] = Some(pair.number);
+            new.pairs[index] = Some(pair.number);
             break;
         }
     }
@@ -77,50 +77,67 @@ pub(super) fn select_keys(
 #[cfg(test)]
 mod tests {
     use cluster_directory::DkimKey;
-    use cluster_directory::limits::DKIM_KEPT_MS;
+    use cluster_directory::limits::DKIM_KEY_RETENTION_MS;
 
     use super::*;
 
-    fn pair(number: u64, domains: u64, left_ms: Option<u64>) -> DkimPair {
+    fn pair(number: u64, domains: u64, last_unused_ms: Option<u64>) -> DkimPair {
         let (public, wrapped) = (Vec::new(), Vec::new());
-        let key = DkimKey { public, wrapped };
+        let key = DkimKey {
+            public,
+            wrapped_private_key: wrapped,
+        };
         DkimPair {
             number,
             created_ms: 0,
             keys: [key.clone(), key],
-            domains: [domains; 2],
-            last_unused_ms: left_ms,
+            domain_counts: [domains; 2],
+            last_unused_ms,
         }
     }
 
-    fn keys(pairs: &[DkimPair], is_asked: bool) -> DkimKeys {
+    fn keys(pairs: &[DkimPair], is_rotation_requested: bool) -> DkimKeys {
         DkimKeys {
             pairs: pairs.to_vec(),
-            is_rotation_requested: is_asked,
+            is_rotation_requested,
             ..DkimKeys::default()
         }
     }
 
     #[test]
     fn a_pair_is_replaced_on_request_after_a_removal_and_by_age_only_with_a_zone() {
-        let (one, old_ms) = ([pair(1, 1, None)], DKIM_ROTATED_AFTER.as_secs() * 1_000);
-        assert_eq!(next(&keys(&[], false), |_| true, false, 0), Some(KeyAction::Generate));
-        assert_eq!(next(&keys(&one, true), |_| true, false, 0), Some(KeyAction::Generate));
-        assert_eq!(next(&keys(&one, false), |_| false, false, 0), Some(KeyAction::Generate));
+        let (one, old_ms) = ([pair(1, 1, None)], DKIM_ROTATION_INTERVAL.as_secs() * 1_000);
         assert_eq!(
-            next(&keys(&one, false), |_| true, true, old_ms),
+            next_action(&keys(&[], false), |_| true, false, 0),
             Some(KeyAction::Generate)
         );
-        assert_eq!(next(&keys(&one, false), |_| true, true, old_ms - 1), None);
-        assert_eq!(next(&keys(&one, false), |_| true, false, old_ms), None);
+        assert_eq!(
+            next_action(&keys(&one, true), |_| true, false, 0),
+            Some(KeyAction::Generate)
+        );
+        assert_eq!(
+            next_action(&keys(&one, false), |_| false, false, 0),
+            Some(KeyAction::Generate)
+        );
+        assert_eq!(
+            next_action(&keys(&one, false), |_| true, true, old_ms),
+            Some(KeyAction::Generate)
+        );
+        assert_eq!(next_action(&keys(&one, false), |_| true, true, old_ms - 1), None);
+        assert_eq!(next_action(&keys(&one, false), |_| true, false, old_ms), None);
     }
 
     #[test]
     fn third_pair_waits_until_an_older_one_is_unused() {
-        let next = |pairs: [DkimPair; 2], is_asked, now_ms| next(&keys(&pairs, is_asked), |_| true, false, now_ms);
+        let next = |pairs: [DkimPair; 2], is_rotation_requested, now_ms| {
+            next_action(&keys(&pairs, is_rotation_requested), |_| true, false, now_ms)
+        };
         let switched = || [pair(1, 0, Some(5)), pair(2, 1, None)];
-        assert_eq!(next(switched(), true, DKIM_KEPT_MS + 4), None);
-        assert_eq!(next(switched(), false, DKIM_KEPT_MS + 5), Some(KeyAction::Withdraw(1)));
+        assert_eq!(next(switched(), true, DKIM_KEY_RETENTION_MS + 4), None);
+        assert_eq!(
+            next(switched(), false, DKIM_KEY_RETENTION_MS + 5),
+            Some(KeyAction::Withdraw(1))
+        );
         let unpublished = || [pair(1, 1, None), pair(2, 0, None)];
         assert_eq!(next(unpublished(), false, 0), None);
         assert_eq!(next(unpublished(), true, 0), Some(KeyAction::Withdraw(2)));
@@ -148,7 +165,7 @@ mod tests {
         };
         // The previous signing key, the presence of the former and the newest key, the new signing key, and what is reported
         // missing.
-        for (old, found, new, lack) in [
+        for (old, found, new, missing_reason) in [
             (None, "nu", None, Some("unsure")),
             (None, "ee", Some(2), None),
             (None, "en", Some(1), Some("nowhere")),
@@ -168,7 +185,7 @@ mod tests {
             let after = select_keys(Signatures::Both, &[pair(1, 0, None), pair(2, 0, None)], &before, &found);
             assert_eq!(
                 (after.pairs, after.unused_key_reason.as_deref()),
-                ([new, Some(2)], lack),
+                ([new, Some(2)], missing_reason),
                 "{old:?} {found:?}"
             );
         }

@@ -30,11 +30,12 @@ impl<'a> Prefix<'a> {
     }
 
     /// The prefix without the signatures that are not `wanted`.
-    pub fn with(&self, wanted: Signatures) -> Vec<u8> {
+    pub fn with_signatures(&self, wanted: Signatures) -> Vec<u8> {
         let is_wanted = |field: &&[u8]| {
-            let used = tag(&String::from_utf8_lossy(&field[FIELD_START.len()..]), "a").unwrap_or_default();
-            let is_it = |algorithm: Algorithm| wanted.includes(algorithm) && used.starts_with(algorithm.name());
-            Algorithm::ALL.into_iter().any(is_it)
+            let algorithm_tag = tag(&String::from_utf8_lossy(&field[FIELD_START.len()..]), "a").unwrap_or_default();
+            let is_wanted_algorithm =
+                |algorithm: Algorithm| wanted.includes(algorithm) && algorithm_tag.starts_with(algorithm.name());
+            Algorithm::ALL.into_iter().any(is_wanted_algorithm)
         };
         let retained = self.signatures.iter().copied().filter(is_wanted);
         Vec::from_iter(retained.chain([self.rest])).concat()

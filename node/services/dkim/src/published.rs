@@ -12,7 +12,7 @@ use cluster_config::sending::{dkim_name, has_key, with_parents};
 use futures::future::{join_all, select_ok};
 use hickory_proto::rr::{RData, RecordType};
 use mail_model::Domain;
-use net::resolver::{Resolver, text_of};
+use net::resolver::{Resolver, name_to_string};
 
 use super::limits::{DKIM_ALIASES_MAX, DKIM_SERVERS_MAX};
 use super::plan::Presence;
@@ -42,64 +42,66 @@ pub(super) async fn presence(
     (selector, domain): (&str, &Domain),
     record: &str,
 ) -> Presence {
-    let first = dkim_name(selector, domain);
-    let (mut left, mut asked) = (vec![first.clone()], 0);
-    let (mut is_somewhere, mut missing, mut errors) = (false, Vec::new(), Vec::new());
-    while let Some(name) = left.pop() {
+    let record_name = dkim_name(selector, domain);
+    let (mut pending_names, mut names_queried) = (vec![record_name.clone()], 0);
+    let (mut is_on_any_server, mut missing, mut errors) = (false, Vec::new(), Vec::new());
+    while let Some(name) = pending_names.pop() {
         if let Some(zone) = zone.filter(|zone| is_within_zone(&name, zone)) {
             match dkim_name(selector, zone) {
-                own if name == own || name == first => is_somewhere = true,
-                own => missing.push(format!("{first} leads to {name}, and not to {own}")),
+                zone_record_name if name == zone_record_name || name == record_name => is_on_any_server = true,
+                zone_record_name => {
+                    missing.push(format!("{record_name} leads to {name}, and not to {zone_record_name}"))
+                }
             }
             continue;
         }
-        if asked > DKIM_ALIASES_MAX {
-            return Presence::Nowhere(format!("{first} leads through too many aliases"));
+        if names_queried > DKIM_ALIASES_MAX {
+            return Presence::Nowhere(format!("{record_name} leads through too many aliases"));
         }
-        asked += 1;
-        let mut of_name = match servers.name_servers(&name).await {
-            Ok(of_name) => of_name,
-            Err(why) => return Presence::Unsure(why),
+        names_queried += 1;
+        let mut server_names = match servers.name_servers(&name).await {
+            Ok(server_names) => server_names,
+            Err(reason) => return Presence::Unsure(reason),
         };
-        of_name.retain(|server| !skipped.iter().any(|skipped| skipped.as_str() == server));
-        if of_name.is_empty() {
+        server_names.retain(|server| !skipped.iter().any(|skipped| skipped.as_str() == server));
+        if server_names.is_empty() {
             return Presence::Unsure(format!("dkim_skip_name_servers lists every name server of {name}"));
         }
-        let answers = join_all(of_name.iter().map(|server| servers.query_server(server, &name))).await;
-        for (server, answer) in of_name.iter().zip(answers) {
+        let answers = join_all(server_names.iter().map(|server| servers.query_server(server, &name))).await;
+        for (server, answer) in server_names.iter().zip(answers) {
             match answer {
-                Ok(NameRecords::Alias(target)) if left.contains(&target) => {}
-                Ok(NameRecords::Alias(target)) => left.push(target),
-                Ok(NameRecords::Texts(texts)) if has_key(&texts, record) => is_somewhere = true,
+                Ok(NameRecords::Alias(target)) if pending_names.contains(&target) => {}
+                Ok(NameRecords::Alias(target)) => pending_names.push(target),
+                Ok(NameRecords::Texts(texts)) if has_key(&texts, record) => is_on_any_server = true,
                 Ok(NameRecords::Texts(texts)) if texts.is_empty() => {
                     missing.push(format!("{server} has no record {name}"))
                 }
                 Ok(NameRecords::Texts(_)) => missing.push(format!("{server} has another text at {name}")),
-                Err(why) => errors.push(format!("{server} cannot be queried: {why}")),
+                Err(reason) => errors.push(format!("{server} cannot be queried: {reason}")),
             }
         }
     }
     match (missing.into_iter().next(), errors.into_iter().next()) {
         (None, None) => Presence::Everywhere,
-        (Some(why), None) if !is_somewhere => Presence::Nowhere(why),
-        (Some(why), _) | (None, Some(why)) => Presence::Unsure(why),
+        (Some(reason), None) if !is_on_any_server => Presence::Nowhere(reason),
+        (Some(reason), _) | (None, Some(reason)) => Presence::Unsure(reason),
     }
 }
 
 impl Servers for Resolver {
     async fn name_servers(&self, name: &str) -> Result<BTreeSet<String>, String> {
-        for above in with_parents(name).skip(1) {
+        for parent in with_parents(name).skip(1) {
             let answer = self
-                .lookup(above, RecordType::NS)
+                .lookup(parent, RecordType::NS)
                 .await
-                .map_err(|why| why.to_string())?;
+                .map_err(|error| error.to_string())?;
             let servers = answer.records.iter().filter_map(|record| match record {
-                RData::NS(server) => Some(text_of(server)),
+                RData::NS(server) => Some(name_to_string(server)),
                 _ => None,
             });
             let servers = BTreeSet::from_iter(servers.take(DKIM_SERVERS_MAX));
             // The answer for an alias is about another name.
-            if !servers.is_empty() && answer.alias_of.is_none() {
+            if !servers.is_empty() && answer.canonical_name.is_none() {
                 return Ok(servers);
             }
         }
@@ -114,13 +116,13 @@ impl Servers for Resolver {
         if addresses.is_empty() {
             return Err("the resolver has no address for it".to_owned());
         }
-        let at = |address: IpAddr| {
+        let query_address = |address: IpAddr| {
             let server = Self::authoritative((address, Listener::Dns.standard_port()).into());
             Box::pin(async move { Self::lookup(&server, name, RecordType::TXT).await })
         };
-        let first = select_ok(addresses.into_iter().take(DKIM_SERVERS_MAX).map(at)).await;
-        let (answer, _) = first.map_err(|why| why.to_string())?;
-        Ok(match &answer.alias_of {
+        let first = select_ok(addresses.into_iter().take(DKIM_SERVERS_MAX).map(query_address)).await;
+        let (answer, _) = first.map_err(|error| error.to_string())?;
+        Ok(match &answer.canonical_name {
             Some(target) => NameRecords::Alias(target.clone()),
             None => NameRecords::Texts(answer.texts().collect()),
         })
@@ -176,16 +178,16 @@ mod tests {
 
     #[test]
     fn a_record_is_everywhere_only_if_each_server_on_the_way_has_it() {
-        let (own, other) = ("s._domainkey.mail.example.org", "key.example.net");
+        let (zone_record_name, other) = ("s._domainkey.mail.example.org", "key.example.net");
         for (table, expected) in [
             ([RECORD, RECORD, ""], "Everywhere"),
             ([RECORD, "", ""], "Unsure(\"b has no record s._domainkey.example.org"),
             (["p=old", RECORD, ""], "Unsure(\"a has another text at"),
-            ([RECORD, "silent", ""], "Unsure(\"b cannot be asked: no answer"),
+            ([RECORD, "silent", ""], "Unsure(\"b cannot be queried: no answer"),
             (["", "silent", ""], "Unsure(\"a has no record"),
             (["", "p=", ""], "Nowhere(\"a has no record"),
-            ([own, own, ""], "Everywhere"),
-            ([own, "", ""], "Unsure(\"b has no record"),
+            ([zone_record_name, zone_record_name, ""], "Everywhere"),
+            ([zone_record_name, "", ""], "Unsure(\"b has no record"),
             (
                 ["t._domainkey.mail.example.org"; 3],
                 "Nowhere(\"s._domainkey.example.org leads to t.",

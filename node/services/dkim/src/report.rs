@@ -25,20 +25,20 @@ pub fn report(
             record: key::record(pair, algorithm),
             is_newest,
             made_ms: pair.created_ms,
-            domains: pair.domains[algorithm as usize],
+            domains: pair.domain_counts[algorithm as usize],
             end_ms: pair.withdrawable_at_ms().filter(|_| !is_newest),
         })
     });
     let domain_row = |domain: &Domain| {
         let record = records.get(domain).cloned().unwrap_or_default();
-        let is_behind = Algorithm::ALL.into_iter().any(|algorithm| {
+        let lacks_newest_key = Algorithm::ALL.into_iter().any(|algorithm| {
             wanted.includes(algorithm) && (newest.is_none() || record.pairs[algorithm as usize] != newest)
         });
-        let unseen = || "the cluster has not seen the records of the newest keys yet".to_owned();
+        let default_reason = || "the cluster has not seen the records of the newest keys yet".to_owned();
         DkimDomainRow {
             domain: domain.to_string(),
             selectors: selectors(keys, &record),
-            lack: is_behind.then(|| record.unused_key_reason.unwrap_or_else(unseen)),
+            lack: lacks_newest_key.then(|| record.unused_key_reason.unwrap_or_else(default_reason)),
         }
     };
     DkimReport {
@@ -50,9 +50,10 @@ pub fn report(
 
 /// The keys that sign for a domain.
 pub(super) fn selectors(keys: &DkimKeys, domain: &DkimDomain) -> Vec<String> {
-    let is_there = |number: &u64| keys.pairs.iter().any(|pair| pair.number == *number);
-    let named = domain.pairs.into_iter().zip(Algorithm::ALL);
-    let selectors = named.filter_map(|(number, algorithm)| Some(algorithm.selector(number.filter(is_there)?)));
+    let pair_exists = |number: &u64| keys.pairs.iter().any(|pair| pair.number == *number);
+    let pair_numbers = domain.pairs.into_iter().zip(Algorithm::ALL);
+    let selectors =
+        pair_numbers.filter_map(|(number, algorithm)| Some(algorithm.selector(number.filter(pair_exists)?)));
     selectors.collect()
 }
 
@@ -61,7 +62,7 @@ impl Dkim {
     /// send no mail.
     pub fn problem(&self) -> Option<String> {
         let state = self.0.borrow().clone()?;
-        let mut in_use = state.keys.pairs.iter().filter(|pair| pair.domains != [0; 2]);
+        let mut in_use = state.keys.pairs.iter().filter(|pair| pair.domain_counts != [0; 2]);
         let is_lost = |pair: &DkimPair| !state.signers.contains_key(&(pair.number, Algorithm::Rsa));
         if in_use.clone().any(is_lost) {
             return Some("a DKIM key cannot be opened, so mail leaves unsigned: see holdfast dkim show".to_owned());
@@ -74,7 +75,8 @@ impl Dkim {
 impl KeyState {
     /// Whether this node can unwrap the pair, and no removed node knows it.
     pub(super) fn is_secret(&self, pair: &DkimPair) -> bool {
-        let wrappers = self.wrappers.as_ref();
-        wrappers.is_some_and(|wrappers| wrappers.is_wrapped_by_current(&pair.keys[0].wrapped))
+        let wrapping_keys = self.wrapping_keys.as_ref();
+        wrapping_keys
+            .is_some_and(|wrapping_keys| wrapping_keys.is_wrapped_by_current(&pair.keys[0].wrapped_private_key))
     }
 }

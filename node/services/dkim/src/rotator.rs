@@ -8,11 +8,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
+use async_trait::async_trait;
 use cluster_config::sending::Algorithm;
 use cluster_directory::{AdvanceDkim, Directory, DkimDomain, DkimPair, DkimStep, Read, Subject};
 use futures::future::{join, join_all};
 use mail_model::{Domain, GroupId};
-use membership::contact::limits::CONTACT_LASTS;
+use membership::contact::limits::CONTACT_TTL;
 use membership::context::NodeContext;
 use net::resolver::Resolver;
 use node_base::clock::now_ms;
@@ -22,7 +23,9 @@ use replication::GroupClient;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep_until, timeout};
 
-use super::limits::{DKIM_DOMAINS_AT_ONCE, DKIM_EVERY, DKIM_LACKING_EVERY, DKIM_SIGNING_EVERY};
+use super::limits::{
+    DKIM_DOMAIN_BATCH_MAX, DKIM_MISSING_CHECK_INTERVAL_MAX, DKIM_POLL_INTERVAL, DKIM_SIGNING_CHECK_INTERVAL,
+};
 use super::plan::{self, KeyAction, Presence};
 use super::report::selectors;
 use super::{Dkim, KeyState, key, published};
@@ -47,6 +50,7 @@ struct Schedule {
     due: BTreeMap<Domain, (Instant, Duration)>,
 }
 
+#[async_trait]
 impl Worker for DkimRotator {
     const NAME: &'static str = "dkim-keys";
 
@@ -61,7 +65,7 @@ impl Worker for DkimRotator {
                 },
                 None => schedule = Schedule::default(),
             }
-            let _ = timeout(DKIM_EVERY, updates.changed()).await;
+            let _ = timeout(DKIM_POLL_INTERVAL, updates.changed()).await;
         }
     }
 }
@@ -69,12 +73,15 @@ impl Worker for DkimRotator {
 impl DkimRotator {
     /// Takes at most one step.
     async fn round(&self, state: &KeyState, schedule: &mut Schedule) -> anyhow::Result<()> {
-        let wrappers = state.wrappers.clone().context("the cluster secret is not available yet")?;
+        let wrapping_keys = state
+            .wrapping_keys
+            .clone()
+            .context("the cluster secret is not available yet")?;
         let has_zone = self.local.config.service.zone.is_some();
-        let text = match plan::next(&state.keys, |pair| state.is_secret(pair), has_zone, now_ms()) {
+        let text = match plan::next_action(&state.keys, |pair| state.is_secret(pair), has_zone, now_ms()) {
             None => return self.check_domains(state, schedule).await,
             Some(KeyAction::Generate) => {
-                let keys = spawn_blocking(move || key::generate(&wrappers)).await??;
+                let keys = spawn_blocking(move || key::generate(&wrapping_keys)).await??;
                 self.step(state, DkimStep::AddPair(keys)).await?;
                 "the cluster has made new DKIM keys; they sign for a domain once its name servers have their records"
                     .to_owned()
@@ -85,38 +92,38 @@ impl DkimRotator {
                 format!("the DKIM keys {rsa} and {ed25519} are withdrawn: no mail needs them any more")
             }
         };
-        let this = Subject::Node(self.local.id);
-        self.local.journal.record(EventKind::DkimChanged, this, text);
+        let subject = Subject::Node(self.local.id);
+        self.local.journal.record(EventKind::DkimChanged, subject, text);
         Ok(())
     }
 
     /// Queries the name servers of the domains that are due, and removes the records of domains that the cluster no longer has.
     async fn check_domains(&self, state: &KeyState, schedule: &mut Schedule) -> anyhow::Result<()> {
         let domains = BTreeSet::from_iter(self.directory.domain_names(Read::Local).await?);
-        let (read_at, none) = (Instant::now(), DkimDomain::default());
-        let old = |domain: &Domain| state.domains.get(domain).unwrap_or(&none);
+        let (read_at, no_keys) = (Instant::now(), DkimDomain::default());
+        let old = |domain: &Domain| state.domains.get(domain).unwrap_or(&no_keys);
         let due = schedule.due(state.keys.last_number, &domains);
         let checks = due
             .iter()
             .map(|domain| self.select_keys(&state.keys.pairs, domain, old(domain)));
         let found = Vec::from_iter(due.iter().cloned().zip(join_all(checks).await));
 
-        let gone = state.domains.keys().filter(|domain| !domains.contains(domain));
-        let gone = gone.map(|domain| (domain.clone(), none.clone()));
+        let removed_domains = state.domains.keys().filter(|domain| !domains.contains(domain));
+        let removed_domains = removed_domains.map(|domain| (domain.clone(), no_keys.clone()));
         let changed = found.iter().filter(|(domain, new)| old(domain) != new).cloned();
-        let changes = Vec::from_iter(changed.chain(gone).take(DKIM_DOMAINS_AT_ONCE));
+        let changes = Vec::from_iter(changed.chain(removed_domains).take(DKIM_DOMAIN_BATCH_MAX));
         let switched = Vec::from_iter(changes.iter().filter(|(domain, new)| old(domain).pairs != new.pairs));
         if self.local.config.service.zone.is_some() && !switched.is_empty() {
             // After this delay, every node either serves the records or answers SERVFAIL.
-            sleep_until(read_at + CONTACT_LASTS).await;
+            sleep_until(read_at + CONTACT_TTL).await;
         }
         if !changes.is_empty() {
             self.step(state, DkimStep::Sign(changes.clone())).await?;
         }
         for (domain, new) in switched {
             let line = match selectors(&state.keys, new).join(" and ") {
-                none if none.is_empty() => format!("{domain}: unsigned"),
-                some => format!("{domain}: {some}"),
+                no_keys if no_keys.is_empty() => format!("{domain}: unsigned"),
+                selector_list => format!("{domain}: {selector_list}"),
             };
             let text = "other DKIM keys sign for some domains".to_owned();
             self.local.journal.record_in_series(EventKind::DkimChanged, text, line);
@@ -150,7 +157,12 @@ impl DkimRotator {
 
     async fn step(&self, state: &KeyState, step: DkimStep) -> anyhow::Result<()> {
         let after = state.keys.steps;
-        self.directory.change(AdvanceDkim { after, step }).await?;
+        self.directory
+            .change(AdvanceDkim {
+                expected_steps: after,
+                step,
+            })
+            .await?;
         Ok(())
     }
 }
@@ -162,17 +174,19 @@ impl Schedule {
         self.due.retain(|domain, _| is_current && domains.contains(domain));
         let with_time = domains
             .iter()
-            .map(|domain| (self.due.get(domain).map(|(at, _)| *at), domain));
-        let due = BTreeSet::from_iter(with_time.filter(|(at, _)| *at <= Some(Instant::now())));
-        let first = due.into_iter().take(DKIM_DOMAINS_AT_ONCE);
+            .map(|domain| (self.due.get(domain).map(|(due_at, _)| *due_at), domain));
+        let due = BTreeSet::from_iter(with_time.filter(|(due_at, _)| *due_at <= Some(Instant::now())));
+        let first = due.into_iter().take(DKIM_DOMAIN_BATCH_MAX);
         first.map(|(_, domain)| domain.clone()).collect()
     }
 
     fn reschedule(&mut self, domain: Domain, found: &DkimDomain) {
         let interval = match self.due.get(&domain) {
-            _ if found.unused_key_reason.is_none() => DKIM_SIGNING_EVERY,
-            Some((_, interval)) if *interval < DKIM_SIGNING_EVERY => DKIM_LACKING_EVERY.min(2 * *interval),
-            _ => DKIM_EVERY,
+            _ if found.unused_key_reason.is_none() => DKIM_SIGNING_CHECK_INTERVAL,
+            Some((_, interval)) if *interval < DKIM_SIGNING_CHECK_INTERVAL => {
+                DKIM_MISSING_CHECK_INTERVAL_MAX.min(2 * *interval)
+            }
+            _ => DKIM_POLL_INTERVAL,
         };
         self.due.insert(domain, (Instant::now() + interval, interval));
     }

@@ -11,7 +11,7 @@ use super::canonical::{Body, CRLF, Form, fields};
 use super::limits::{SIGNED_FIELDS_BYTES_MAX, SIGNED_FIELDS_MAX};
 
 /// Fields that a signature names once more than the message has them, so that nobody can add one (RFC 6376 section 8.15).
-const OVERSIGNED: [&str; 10] = [
+const OVERSIGNED_FIELDS: [&str; 10] = [
     "From",
     "Reply-To",
     "To",
@@ -24,7 +24,7 @@ const OVERSIGNED: [&str; 10] = [
     "Content-Transfer-Encoding",
 ];
 /// Fields that are signed only if present, because a mailing list may add them. RFC 8058 requires the last two.
-const SIGNED: [&str; 7] = [
+const OPTIONAL_SIGNED_FIELDS: [&str; 7] = [
     "Sender",
     "In-Reply-To",
     "References",
@@ -58,7 +58,10 @@ pub(super) struct Digest {
 impl Signing {
     pub(super) fn new() -> Self {
         Self {
-            filter: Some(HeaderFilter::new(&[&OVERSIGNED[..], &SIGNED].concat(), false)),
+            filter: Some(HeaderFilter::new(
+                &[&OVERSIGNED_FIELDS[..], &OPTIONAL_SIGNED_FIELDS].concat(),
+                false,
+            )),
             header: Some(Vec::new()),
             body: Body::new(Form::Relaxed),
             is_line_empty: true,
@@ -70,16 +73,16 @@ impl Signing {
         let mut rest = bytes;
         while self.filter.is_some() {
             let end = rest.iter().position(|byte| CRLF.contains(byte));
-            let (text, later) = rest.split_at(end.unwrap_or(rest.len()));
+            let (text, tail) = rest.split_at(end.unwrap_or(rest.len()));
             self.is_line_empty &= text.is_empty();
             self.filter_header(text);
-            let Some((end, later)) = later.split_first() else {
+            let Some((end, tail)) = tail.split_first() else {
                 return;
             };
             if *end == b'\n' {
                 self.end_line();
             }
-            rest = later;
+            rest = tail;
         }
         self.body.push(rest);
     }
@@ -107,20 +110,20 @@ impl Signing {
     /// or it has too many fields to sign.
     pub(super) fn finish(self) -> Option<Digest> {
         let header = self.header?;
-        let found = fields(&header);
-        let called = |name: &'static str| found.iter().filter(move |field| field.is(name));
-        if found.len() > SIGNED_FIELDS_MAX || called("From").count() != 1 {
+        let header_fields = fields(&header);
+        let fields_named = |name: &'static str| header_fields.iter().filter(move |field| field.has_name(name));
+        if header_fields.len() > SIGNED_FIELDS_MAX || fields_named("From").count() != 1 {
             return None;
         }
         let (mut names, mut fields) = (Vec::new(), Vec::new());
-        for name in OVERSIGNED.into_iter().chain(SIGNED) {
+        for name in OVERSIGNED_FIELDS.into_iter().chain(OPTIONAL_SIGNED_FIELDS) {
             // A verifier takes fields of one name from the bottom up (RFC 6376 section 5.4.2).
-            for field in called(name).rev() {
+            for field in fields_named(name).rev() {
                 names.push(name);
                 fields.extend(field.canonical(Form::Relaxed));
             }
         }
-        names.extend(OVERSIGNED);
+        names.extend(OVERSIGNED_FIELDS);
         Some(Digest {
             author: author(&header)?,
             names,

@@ -12,28 +12,28 @@ use crate::{Dkim, KeyState, key};
 impl Dkim {
     /// With new keys that sign for these domains.
     pub fn signing_for(names: &[&str]) -> Self {
-        let wrappers = WrappingKeys::fresh();
+        let wrapping_keys = WrappingKeys::fresh();
         let pair = DkimPair {
             number: 1,
             created_ms: 0,
-            keys: key::generate(&wrappers).unwrap(),
-            domains: [names.len() as u64; 2],
+            keys: key::generate(&wrapping_keys).unwrap(),
+            domain_counts: [names.len() as u64; 2],
             last_unused_ms: None,
         };
         let keys = DkimKeys {
             pairs: vec![pair],
             ..DkimKeys::default()
         };
-        let (pairs, lack) = ([Some(1); 2], None);
+        let (pairs, reason) = ([Some(1); 2], None);
         let record = DkimDomain {
             pairs,
-            unused_key_reason: lack,
+            unused_key_reason: reason,
         };
         let domains = names.iter().map(|name| (domain(name), record.clone())).collect();
         Self(watch::Sender::new(Some(Arc::new(KeyState::open(
             keys,
             domains,
-            Some(wrappers),
+            Some(wrapping_keys),
         )))))
     }
 }

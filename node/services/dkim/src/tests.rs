@@ -13,7 +13,7 @@ use super::signing::Digest;
 use super::*;
 
 /// The message of RFC 6376 appendix A.1 and RFC 8463 appendix A.3.
-const DINNER: &str = "From: Joe SixPack <joe@football.example.com>\r\nTo: Suzie Q <suzie@shopping.example.net>\r\n\
+const RFC_EXAMPLE_MESSAGE: &str = "From: Joe SixPack <joe@football.example.com>\r\nTo: Suzie Q <suzie@shopping.example.net>\r\n\
     Subject: Is dinner ready?\r\nDate: Fri, 11 Jul 2003 21:00:37 -0700 (PDT)\r\n\
     Message-ID: <20030712040037.46341.5F8J@football.example.com>\r\n\r\n\
     Hi.\r\n\r\nWe lost the game.  Are you hungry yet?\r\n\r\nJoe.\r\n";
@@ -42,8 +42,8 @@ fn decoded(text: &str) -> Vec<u8> {
 
 /// The bytes that a verifier hashes, given the signed fields and the signature field's value with an empty `b=` tag.
 fn signed_bytes(fields: &[u8], signature: &str) -> Vec<u8> {
-    let own = relaxed("DKIM-Signature", signature.as_bytes());
-    [fields, own.trim_ascii_end()].concat()
+    let signature_field = relaxed("DKIM-Signature", signature.as_bytes());
+    [fields, signature_field.trim_ascii_end()].concat()
 }
 
 fn relaxed(name: &str, value: &[u8]) -> Vec<u8> {
@@ -60,14 +60,14 @@ fn the_examples_of_rfc_6376_have_their_published_forms() {
     // Section 3.4.4, and appendix A.2.
     assert_eq!(body_hash(""), decoded("47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU="));
     assert_eq!(
-        digested(DINNER).body_hash,
+        digested(RFC_EXAMPLE_MESSAGE).body_hash,
         decoded("2jUSOH9NhtVGCQWNr9BrIAPreKQjO6Sn7XIkfJVOzv8=")
     );
 }
 
 #[test]
 fn the_examples_of_rfc_8463_have_their_published_signatures() {
-    let fields = digested(DINNER).fields;
+    let fields = digested(RFC_EXAMPLE_MESSAGE).fields;
     let signed = |algorithm: &str, selector: &str| {
         let signature = format!(
             " v=1; a={algorithm}-sha256; c=relaxed/relaxed;\r\n d=football.example.com; i=@football.example.com;\r\n \
@@ -121,8 +121,11 @@ fn fields_are_signed_from_the_bottom_up_and_once_more_than_they_are_there() {
 #[tokio::test]
 async fn both_keys_sign_what_their_records_verify() {
     let dkim = Dkim::signing_for(&["example.com"]);
-    let text = dkim.sign(signing(DINNER.as_bytes(), 99)).await.unwrap();
-    let (pair, fields) = (&dkim.wait_for_state().await.keys.pairs[0], digested(DINNER).fields);
+    let text = dkim.sign(signing(RFC_EXAMPLE_MESSAGE.as_bytes(), 99)).await.unwrap();
+    let (pair, fields) = (
+        &dkim.wait_for_state().await.keys.pairs[0],
+        digested(RFC_EXAMPLE_MESSAGE).fields,
+    );
     let signatures = Vec::from_iter(text.split("DKIM-Signature:").skip(1));
     assert!(
         signatures.len() == 2 && text.lines().all(|line| line.len() < 130),
@@ -131,14 +134,14 @@ async fn both_keys_sign_what_their_records_verify() {
     for (signature, algorithm) in signatures.into_iter().zip(Algorithm::ALL) {
         assert_eq!(tag(signature, "s"), Some(algorithm.selector(1)));
         let public = decoded(&tag(&key::record(pair, algorithm), "p").unwrap());
-        let (front, _) = signature.rsplit_once(" b=").unwrap();
-        let (signed, made) = (
-            signed_bytes(&fields, &format!("{front} b=;")),
+        let (before_b_tag, _) = signature.rsplit_once(" b=").unwrap();
+        let (signed, signature_bytes) = (
+            signed_bytes(&fields, &format!("{before_b_tag} b=;")),
             decoded(&tag(signature, "b").unwrap()),
         );
         let verified = match algorithm {
-            Algorithm::Rsa => UnparsedPublicKey::new(&RSA, public).verify(&signed, &made),
-            Algorithm::Ed25519 => UnparsedPublicKey::new(&ED25519, public).verify(&sha256(&signed), &made),
+            Algorithm::Rsa => UnparsedPublicKey::new(&RSA, public).verify(&signed, &signature_bytes),
+            Algorithm::Ed25519 => UnparsedPublicKey::new(&ED25519, public).verify(&sha256(&signed), &signature_bytes),
         };
         assert!(verified.is_ok(), "{signature}");
     }

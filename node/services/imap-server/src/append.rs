@@ -18,7 +18,7 @@ use net::budget::Client;
 
 use super::error::{End, Failure};
 use super::incoming::{AppendState, CurrentMessage};
-use super::limits::APPEND_WITHIN;
+use super::limits::APPEND_TIMEOUT;
 use super::outcome::CommandResult;
 use super::session::{InProgress, Session};
 
@@ -32,8 +32,8 @@ impl Session {
             message,
         } = append;
         let mut outcome = self.prepare_append(mailbox.clone(), message).await;
-        if let Ok(incoming) = &mut outcome {
-            incoming.spelling = spelling.map(|spelling| (mailbox, spelling));
+        if let Ok(append_state) = &mut outcome {
+            append_state.spelling = spelling.map(|spelling| (mailbox, spelling));
         }
         self.accept_or_reject_append(&tag, outcome)
     }
@@ -41,9 +41,9 @@ impl Session {
     /// Finishes the current message and starts the next announced one.
     pub(super) async fn append_next(&mut self, tag: &Tag, message: AppendMessage) -> Result<(), End> {
         let outcome = match std::mem::replace(&mut self.in_progress, InProgress::Nothing) {
-            InProgress::Append(incoming) => {
-                incoming
-                    .next(message, |limit| self.limit_failure(limit, NO_BUDGET))
+            InProgress::Append(append_state) => {
+                append_state
+                    .next(message, |limit| self.limit_failure(limit, UPLOAD_BUDGET_EXHAUSTED))
                     .await
             }
             other => {
@@ -57,8 +57,8 @@ impl Session {
     /// Tells the client to send the message, or rejects the command.
     fn accept_or_reject_append(&mut self, tag: &Tag, outcome: Result<Box<AppendState>, Failure>) -> Result<(), End> {
         match outcome {
-            Ok(incoming) => {
-                self.in_progress = InProgress::Append(incoming);
+            Ok(append_state) => {
+                self.in_progress = InProgress::Append(append_state);
                 self.machine.accept_append();
                 Ok(())
             }
@@ -92,8 +92,8 @@ impl Session {
             .mail
             .budgets
             .uploads
-            .begin(Client::Account(account.id()), APPEND_WITHIN);
-        let upload = upload.map_err(|limit| self.limit_failure(limit, NO_BUDGET))?;
+            .begin(Client::Account(account.id()), APPEND_TIMEOUT);
+        let upload = upload.map_err(|limit| self.limit_failure(limit, UPLOAD_BUDGET_EXHAUSTED))?;
         Ok(Box::new(AppendState {
             zone: self.context.mail.zone.clone(),
             mailbox: info.id,
@@ -102,42 +102,47 @@ impl Session {
             initial_message_count: info.messages,
             announced,
             current: CurrentMessage::new(&appending, message, &self.context.mail.zone),
-            appending,
+            pending_append: appending,
             upload,
         }))
     }
 
     /// Takes the next octets of the message. Waits while the mail store applies backpressure.
     pub(super) async fn append_octets(&mut self, octets: &[u8]) {
-        let InProgress::Append(incoming) = &mut self.in_progress else {
+        let InProgress::Append(append_state) = &mut self.in_progress else {
             return;
         };
-        incoming.current.push(octets).await;
-        incoming.upload.record_received(octets.len());
-        if let Ok(writer) = &incoming.current.writer
-            && let Err(limit) = incoming.upload.charge(writer.footprint())
+        append_state.current.push(octets).await;
+        append_state.upload.record_received(octets.len());
+        if let Ok(writer) = &append_state.current.writer
+            && let Err(limit) = append_state.upload.charge(writer.footprint())
         {
             self.context
                 .session
                 .refusals
                 .report(limit, self.channel.connection.peer().ip());
-            Box::pin(incoming.current.fail(Failure::no(Code::Unavailable, NO_BUDGET))).await;
-            incoming.upload.release_message();
+            Box::pin(
+                append_state
+                    .current
+                    .fail(Failure::no(Code::Unavailable, UPLOAD_BUDGET_EXHAUSTED)),
+            )
+            .await;
+            append_state.upload.release_message();
         }
     }
 
     /// Finishes the last message and completes the command.
     pub(super) async fn append_end(&mut self) -> CommandResult {
         match std::mem::replace(&mut self.in_progress, InProgress::Nothing) {
-            InProgress::Append(mut incoming) => {
-                let (mailbox, spelling) = (incoming.mailbox, incoming.spelling.take());
+            InProgress::Append(mut append_state) => {
+                let (mailbox, spelling) = (append_state.mailbox, append_state.spelling.take());
                 let view = self.selected.as_mut().map(|selected| &mut selected.view);
-                let outcome = incoming.finish(view).await;
+                let outcome = append_state.finish(view).await;
                 if let Some(selected) = &mut self.selected {
                     selected.mark_changed(mailbox);
                 }
                 if let Some((name, spelling)) = spelling.filter(|_| outcome.is_ok()) {
-                    self.report_normal_name(&name, Some(&spelling)).await;
+                    self.report_normalized_name(&name, Some(&spelling)).await;
                 }
                 outcome
             }
@@ -149,5 +154,5 @@ impl Session {
     }
 }
 
-const NO_BUDGET: &str = "too many messages are arriving at once, try again later";
+const UPLOAD_BUDGET_EXHAUSTED: &str = "too many messages are arriving at once, try again later";
 const NO_APPEND_IN_PROGRESS: Failure = Failure::Bad("no message is being appended");

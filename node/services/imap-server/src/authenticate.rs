@@ -17,7 +17,9 @@ impl Session {
         let mechanism = offered.find(|name| *name == command.mechanism);
         let mechanism = mechanism.ok_or_else(|| Failure::no(Code::Cannot, "this mechanism is not offered here"))?;
         self.check_privacy()?;
-        let initial = command.initial.map(|initial| Response(initial.expose().to_vec()));
+        let initial = command
+            .initial_response
+            .map(|initial| Response(initial.expose().to_vec()));
         self.sasl_step(tag, None, SaslStep::Begin(mechanism, initial)).await
     }
 
@@ -51,7 +53,7 @@ impl Session {
                 self.in_progress = InProgress::Exchange(tag.clone(), exchange);
                 Ok(None)
             }
-            Outcome::Ended(checked) => self.finish_login(checked).map(Some),
+            Outcome::Ended(login_result) => self.finish_login(login_result).map(Some),
             Outcome::Malformed(error) => Err(Failure::no(Code::AuthenticationFailed, error.to_string())),
         }
     }

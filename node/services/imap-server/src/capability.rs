@@ -19,7 +19,7 @@ impl Session {
             } else {
                 &[]
             },
-            create_uses: self.account().is_ok_and(mailstore::Account::has_account_rules),
+            create_special_use: self.account().is_ok_and(mailstore::Account::supports_account_rules),
             condstore: self.offers_condstore(),
             metadata: self.offers_metadata(),
             append_limit: AppendLimit(self.context.session.settings.message_bytes_max),

@@ -18,7 +18,7 @@ impl Session {
                 "the connection is compressed already",
             ));
         }
-        let Some(permit) = self.context.mail.budgets.compressed.try_acquire() else {
+        let Some(permit) = self.context.mail.budgets.compression_permits.try_acquire() else {
             return Err(self.limit_failure(
                 ReachedLimit::CompressedConnections,
                 "too many connections are compressed",

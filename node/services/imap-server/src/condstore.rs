@@ -11,37 +11,37 @@ use mailstore::{Account, UidSet};
 
 use super::error::Failure;
 use super::outcome::{CommandResult, Done, DoneCode};
-use super::selected::{Selected, Tracking, send_vanished};
+use super::selected::{ChangeTracking, Selected, send_vanished};
 use super::selection::positions_in;
 use super::session::Session;
 
 impl Session {
     pub(super) fn offers_condstore(&self) -> bool {
-        self.account().is_ok_and(Account::has_conditional_store)
+        self.account().is_ok_and(Account::supports_conditional_store)
     }
 
     /// Enables CONDSTORE for a command that uses it. Rejects a command that needs an extension that is not enabled.
     pub(super) fn enable_tracking_for(&mut self, command: &Command) -> Result<(), Failure> {
-        if self.tracking < Tracking::Qresync && command.uses_qresync() {
+        if self.tracking < ChangeTracking::Qresync && command.uses_qresync() {
             return Err(Failure::Bad("this needs ENABLE QRESYNC first"));
         }
-        if self.tracking == Tracking::Off && command.uses_condstore() {
+        if self.tracking == ChangeTracking::Off && command.uses_condstore() {
             if !self.offers_condstore() {
                 return Err(Failure::Bad("CONDSTORE needs an upgrade of the server"));
             }
             if matches!(command, Command::Select(_) | Command::Examine(_)) {
                 // Report no HIGHESTMODSEQ here: the client would mistake the old mailbox's value for the new mailbox's.
-                self.tracking = Tracking::Condstore;
+                self.tracking = ChangeTracking::Condstore;
             } else {
-                self.enable_tracking(Tracking::Condstore);
+                self.enable_tracking(ChangeTracking::Condstore);
             }
         }
         Ok(())
     }
 
     /// Enables change tracking, including for the selected mailbox (section 3.1).
-    pub(super) fn enable_tracking(&mut self, tracking: Tracking) {
-        let was_off = self.tracking == Tracking::Off;
+    pub(super) fn enable_tracking(&mut self, tracking: ChangeTracking) {
+        let was_off = self.tracking == ChangeTracking::Off;
         self.tracking = self.tracking.max(tracking);
         if let Some(selected) = &mut self.selected {
             selected.set_tracking(self.tracking);
@@ -60,11 +60,12 @@ impl Session {
 
     /// While an expunge is held back, a higher MODSEQ may have been sent. The client must not store that value (section 3.2).
     pub(super) fn lower_highest_modseq(&mut self, outcome: &mut CommandResult) {
-        let tracked = self
+        let tracked_mailbox = self
             .selected
             .as_deref()
-            .filter(|selected| selected.tracking != Tracking::Off);
-        let Some(Selected { view, .. }) = tracked.filter(|it| it.view.highest_modseq() < it.view.synced_modseq())
+            .filter(|selected| selected.tracking != ChangeTracking::Off);
+        let Some(Selected { view, .. }) =
+            tracked_mailbox.filter(|it| it.view.highest_modseq() < it.view.synced_modseq())
         else {
             return;
         };
@@ -80,15 +81,15 @@ impl Session {
     }
 
     /// The part of SELECT that brings a client's cached copy of the mailbox up to date (section 3.2.5).
-    pub(super) async fn resync(&mut self, known: &Qresync) -> Result<(), Failure> {
-        if self.selected()?.view.selected().info.uid_validity != known.uid_validity {
+    pub(super) async fn resync(&mut self, client_state: &Qresync) -> Result<(), Failure> {
+        if self.selected()?.view.selected().info.uid_validity != client_state.uid_validity {
             return Ok(());
         }
-        let requested = match &known.uids {
+        let requested = match &client_state.uids {
             Some(uids) => uids.resolve(u32::MAX),
             None => NumberRanges::from_iter([1..=u32::MAX]),
         };
-        let changed = self.changed_since(known.modseq, Some(&requested)).await?;
+        let changed = self.changed_since(client_state.modseq, Some(&requested)).await?;
         let positions = positions_in(
             self.selected()?.view.entries(),
             Numbering::Uid,
@@ -116,15 +117,15 @@ impl Session {
             send_vanished(
                 &mut self.channel,
                 true,
-                &numbers_of(&resync.vanished).intersection(requested),
+                &to_number_ranges(&resync.vanished).intersection(requested),
             )
             .await?;
         }
-        Ok(numbers_of(&resync.changed))
+        Ok(to_number_ranges(&resync.changed))
     }
 }
 
-fn numbers_of(uids: &UidSet) -> NumberRanges {
+fn to_number_ranges(uids: &UidSet) -> NumberRanges {
     let ranges = uids.ranges().iter();
     ranges.map(|range| range.first.get()..=range.last.get()).collect()
 }
@@ -133,8 +134,8 @@ impl Selected {
     /// Completes EXPUNGE and MOVE. VANISHED has no MODSEQ, so the tagged reply carries it (section 3.2.7; RFC 6851, section 4.4).
     pub(super) fn expunge_done(&self, text: &'static str) -> Done {
         match self.tracking {
-            Tracking::Qresync => Done::with(DoneCode::HighestModSeq(self.view.highest_modseq()), text),
-            Tracking::Off | Tracking::Condstore => Done::new(text),
+            ChangeTracking::Qresync => Done::with_code(DoneCode::HighestModSeq(self.view.highest_modseq()), text),
+            ChangeTracking::Off | ChangeTracking::Condstore => Done::new(text),
         }
     }
 }

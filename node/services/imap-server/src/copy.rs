@@ -35,7 +35,7 @@ impl Session {
             Ok(copied) => {
                 selected.mark_changed(target);
                 let code = CopyUid::new(&copied).map_or(DoneCode::None, DoneCode::CopyUid);
-                Ok(Done::with(code, "copied"))
+                Ok(Done::with_code(code, "copied"))
             }
             Err(error) => {
                 // The missing mailbox may be the selected one.

@@ -19,13 +19,13 @@ impl Session {
         let account = self.account()?;
         let id = if uses.is_empty() {
             account.create(name.clone()).await?
-        } else if account.has_account_rules() {
+        } else if account.supports_account_rules() {
             account.create_with_uses(name.clone(), uses).await?
         } else {
             return Err(Failure::no(Code::UseAttr, "this needs an upgrade of the server"));
         };
         let id = MailboxObjectId(account.id(), id);
-        self.report_normal_name(&name, spelling.as_deref()).await;
-        Ok(Done::with(DoneCode::MailboxId(id), "created"))
+        self.report_normalized_name(&name, spelling.as_deref()).await;
+        Ok(Done::with_code(DoneCode::MailboxId(id), "created"))
     }
 }

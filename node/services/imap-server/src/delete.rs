@@ -12,8 +12,8 @@ impl Session {
         let is_selected = match &self.selected {
             // Compare by id, because another session may have renamed the mailbox.
             Some(selected) => {
-                let named = account.mailbox(name.clone(), Freshness::Latest).await?;
-                named.info.id == selected.view.mailbox()
+                let target = account.mailbox(name.clone(), Freshness::Latest).await?;
+                target.info.id == selected.view.mailbox()
             }
             None => false,
         };
@@ -21,7 +21,7 @@ impl Session {
         if is_selected {
             self.deselect();
         }
-        self.report_normal_name(&name, spelling.as_deref()).await;
+        self.report_normalized_name(&name, spelling.as_deref()).await;
         Ok(Done::new("deleted"))
     }
 }

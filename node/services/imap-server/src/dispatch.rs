@@ -6,7 +6,7 @@ use std::future::pending;
 
 use bytes::BytesMut;
 use imap_wire::command::Tagged;
-use imap_wire::limits::{AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN};
+use imap_wire::limits::{AUTOLOGOUT_TIMEOUT, AUTOLOGOUT_TIMEOUT_BEFORE_LOGIN};
 use imap_wire::response::{self, Code};
 use imap_wire::{Command, Event, Numbering, Rejected, Tag};
 use mail_model::NumberRanges;
@@ -18,12 +18,12 @@ use tokio::time::{Instant, sleep_until};
 use super::error::{End, Failure};
 use super::limits::READ_BYTES_IDLE;
 use super::outcome::{CommandResult, Done};
-use super::selected::{Tracking, UpdateMode};
+use super::selected::{ChangeTracking, UpdateMode};
 use super::session::{InProgress, Session};
 use super::subscription::NotifyState;
 
 /// The reason why a session woke up.
-enum Action {
+enum WakeReason {
     ChannelEvent(ChannelEvent),
     Update,
     KeepAlive,
@@ -62,34 +62,34 @@ impl Session {
         }
         self.channel.flush().await?;
         match self.wait().await? {
-            Action::ChannelEvent(ChannelEvent::Client(input)) => {
+            WakeReason::ChannelEvent(ChannelEvent::Client(input)) => {
                 self.machine.handle_input(&input);
                 Ok(())
             }
-            Action::ChannelEvent(ChannelEvent::Halt(halt)) => Err(halt.into()),
+            WakeReason::ChannelEvent(ChannelEvent::Halt(halt)) => Err(halt.into()),
             // Some clients stay in IDLE indefinitely. A dead client is detected when writes to it fail.
-            Action::Update => {
+            WakeReason::Update => {
                 if matches!(self.in_progress, InProgress::Idle { .. }) {
                     self.renew_deadline();
                 }
                 Box::pin(self.on_update()).await
             }
-            Action::KeepAlive => {
+            WakeReason::KeepAlive => {
                 self.renew_deadline();
                 self.keep_alive();
                 Ok(())
             }
-            Action::Timeout if matches!(self.in_progress, InProgress::Append(_)) => {
+            WakeReason::Timeout if matches!(self.in_progress, InProgress::Append(_)) => {
                 let client = self.channel.connection.peer().ip();
                 self.context.session.refusals.report(ReachedLimit::UploadTime, client);
                 Err(End::Bye(None, "the message arrives too slowly".into()))
             }
-            Action::Timeout => Err(End::Bye(None, "no command for too long".into())),
+            WakeReason::Timeout => Err(End::Bye(None, "no command for too long".into())),
         }
     }
 
     /// Waits for the next wake-up. The caller must flush first. Every branch is cancel safe.
-    async fn wait(&mut self) -> Result<Action, End> {
+    async fn wait(&mut self) -> Result<WakeReason, End> {
         let keep_alive_at = match self.in_progress {
             InProgress::Idle { keep_alive } => Some(keep_alive),
             _ => None,
@@ -105,27 +105,29 @@ impl Session {
         let selected = self.selected.as_deref_mut();
         let keep_alive = async {
             match keep_alive_at {
-                Some(at) => sleep_until(at).await,
+                Some(deadline) => sleep_until(deadline).await,
                 None => pending().await,
             }
         };
         tokio::select! {
             // A client that sends continuously must not delay the end of the session.
             biased;
-            event = self.channel.next_input(bytes_max) => Ok(Action::ChannelEvent(event?)),
-            () = wake.wait(selected, watch) => Ok(Action::Update),
-            () = sleep_until(self.deadline) => Ok(Action::Timeout),
-            () = keep_alive => Ok(Action::KeepAlive),
+            event = self.channel.next_input(bytes_max) => Ok(WakeReason::ChannelEvent(event?)),
+            () = wake.wait(selected, watch) => Ok(WakeReason::Update),
+            () = sleep_until(self.deadline) => Ok(WakeReason::Timeout),
+            () = keep_alive => Ok(WakeReason::KeepAlive),
         }
     }
 
     fn renew_deadline(&mut self) {
         let deadline = match self.account {
-            Some(_) => Instant::now() + AUTOLOGOUT,
-            None => self.login_deadline.min(Instant::now() + AUTOLOGOUT_BEFORE_LOGIN),
+            Some(_) => Instant::now() + AUTOLOGOUT_TIMEOUT,
+            None => self
+                .login_deadline
+                .min(Instant::now() + AUTOLOGOUT_TIMEOUT_BEFORE_LOGIN),
         };
         self.deadline = match &self.in_progress {
-            InProgress::Append(incoming) => deadline.min(incoming.deadline()),
+            InProgress::Append(append_state) => deadline.min(append_state.deadline()),
             _ => deadline,
         };
     }
@@ -167,7 +169,7 @@ impl Session {
             self.close_before_select();
         }
         response::write_rejected(&mut self.channel.out, rejected);
-        if let Some(selected) = self.selected.as_mut().filter(|_| rejected.refusal.empties_saved) {
+        if let Some(selected) = self.selected.as_mut().filter(|_| rejected.refusal.clears_saved_result) {
             selected.saved = NumberRanges::default();
         }
         self.abort_in_progress().await;
@@ -175,8 +177,8 @@ impl Session {
 
     /// Aborts the command in progress, and frees the bytes of messages that were not appended.
     async fn abort_in_progress(&mut self) {
-        if let InProgress::Append(incoming) = std::mem::replace(&mut self.in_progress, InProgress::Nothing) {
-            Box::pin(incoming.abort()).await;
+        if let InProgress::Append(append_state) = std::mem::replace(&mut self.in_progress, InProgress::Nothing) {
+            Box::pin(append_state.abort()).await;
         }
     }
 
@@ -260,18 +262,18 @@ impl Session {
             return Ok(());
         };
         let validity = selected.view.selected().info.uid_validity;
-        let own = done.map_or(&[][..], |done| done.code.added_to(validity));
-        let reported = self.report_selected(Freshness::Seen, update_mode, own).await;
+        let added_uids = done.map_or(&[][..], |done| done.code.uids_added_to(validity));
+        let reported = self.report_selected(Freshness::Seen, update_mode, added_uids).await;
         reported.or_else(Failure::ignore_unless_fatal)
     }
 }
 
 /// The updates that may precede a command's reply (RFC 3501, section 7.4.1). `None` for commands that change the state of the
 /// connection, and for commands during which the client would discard updates.
-fn update_mode_after(command: &Command, tracking: Tracking) -> Option<UpdateMode> {
+fn update_mode_after(command: &Command, tracking: ChangeTracking) -> Option<UpdateMode> {
     if let Some(search) = command.search() {
         // RFC 7162, section 3.2.10.2.
-        let keeps_numbers = tracking == Tracking::Qresync && search.key.has_sequence_numbers();
+        let keeps_numbers = tracking == ChangeTracking::Qresync && search.key.has_sequence_numbers();
         return Some(if keeps_numbers {
             UpdateMode::NO_EXPUNGES
         } else {

@@ -5,7 +5,7 @@ use imap_wire::command::Enable;
 use imap_wire::response::write_enabled;
 
 use super::outcome::{CommandResult, Done};
-use super::selected::Tracking;
+use super::selected::ChangeTracking;
 use super::session::Session;
 
 impl Session {
@@ -21,9 +21,9 @@ impl Session {
             self.machine.enable_utf8();
         }
         if command.qresync {
-            self.enable_tracking(Tracking::Qresync);
+            self.enable_tracking(ChangeTracking::Qresync);
         } else if command.condstore {
-            self.enable_tracking(Tracking::Condstore);
+            self.enable_tracking(ChangeTracking::Condstore);
         }
         Ok(Done::new("that is all"))
     }

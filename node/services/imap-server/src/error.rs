@@ -181,8 +181,8 @@ impl From<Halt> for Failure {
 }
 
 impl From<Disconnected> for Failure {
-    fn from(gone: Disconnected) -> Self {
-        Self::End(gone.into())
+    fn from(disconnected: Disconnected) -> Self {
+        Self::End(disconnected.into())
     }
 }
 

@@ -9,8 +9,8 @@ use super::session::Session;
 impl Session {
     pub(super) fn id(&mut self, client: &IdPairs) -> CommandResult {
         tracing::debug!(?client, "received the client's ID");
-        let ours = [("name", "Holdfast"), ("version", env!("CARGO_PKG_VERSION"))];
-        write_id(&mut self.channel.out, &ours);
+        let server_id = [("name", "Holdfast"), ("version", env!("CARGO_PKG_VERSION"))];
+        write_id(&mut self.channel.out, &server_id);
         Ok(Done::new("pleased to meet you"))
     }
 }

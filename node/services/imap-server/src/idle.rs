@@ -1,7 +1,7 @@
 //! IDLE (RFC 2177): pushes updates until the client sends DONE. `updates.rs` sends them.
 
 use imap_wire::Tag;
-use imap_wire::limits::IDLE_KEEPALIVE;
+use imap_wire::limits::IDLE_KEEPALIVE_INTERVAL;
 use imap_wire::response::{Status, write_continuation, write_untagged};
 use mailstore::front::Freshness;
 use tokio::time::Instant;
@@ -14,7 +14,7 @@ impl Session {
     pub(super) async fn idle(&mut self, tag: &Tag) -> Result<(), Failure> {
         write_continuation(&mut self.channel.out, "idling");
         self.machine.begin_idle(tag.clone());
-        let keep_alive = Instant::now() + IDLE_KEEPALIVE;
+        let keep_alive = Instant::now() + IDLE_KEEPALIVE_INTERVAL;
         self.in_progress = InProgress::Idle { keep_alive };
         Ok(self.push_updates(Freshness::Latest).await?)
     }
@@ -28,7 +28,7 @@ impl Session {
     /// Restarts the keep-alive timer after output.
     pub(super) fn reset_keep_alive(&mut self) {
         if let InProgress::Idle { keep_alive } = &mut self.in_progress {
-            *keep_alive = Instant::now() + IDLE_KEEPALIVE;
+            *keep_alive = Instant::now() + IDLE_KEEPALIVE_INTERVAL;
         }
     }
 }

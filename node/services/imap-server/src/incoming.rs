@@ -11,7 +11,7 @@ use node_base::time_zone::ClusterZone;
 use tokio::time::Instant;
 
 use super::error::Failure;
-use super::limits::MULTIAPPEND_WITHIN;
+use super::limits::MULTIAPPEND_TIMEOUT;
 use super::outcome::{CommandResult, Done, DoneCode};
 
 /// The state of an APPEND in progress.
@@ -22,7 +22,7 @@ pub(super) struct AppendState {
     /// The time zone for messages that are appended without a date.
     pub(super) zone: ClusterZone,
     /// The messages that have arrived completely.
-    pub(super) appending: PendingAppend,
+    pub(super) pending_append: PendingAppend,
     /// The account's quota before the first message.
     pub(super) quota: Quota,
     /// The mailbox's message count before the first message.
@@ -68,17 +68,17 @@ impl AppendState {
     pub(super) async fn start_next(&mut self, message: AppendMessage) -> Result<Footprint, Failure> {
         self.announced.messages += 1;
         self.announced.bytes = self.announced.bytes.saturating_add(message.size);
-        self.appending
+        self.pending_append
             .check_capacity(self.quota, self.initial_message_count, self.announced)
             .await?;
-        let next = CurrentMessage::new(&self.appending, message, &self.zone);
-        let whole = std::mem::replace(&mut self.current, next).finish().await?;
+        let next = CurrentMessage::new(&self.pending_append, message, &self.zone);
+        let finished = std::mem::replace(&mut self.current, next).finish().await?;
         let footprint = Footprint {
-            memory_bytes: whole.body.structure().bytes.len() as u64,
-            disk_bytes: whole.body.facts().size,
+            memory_bytes: finished.body.structure().bytes.len() as u64,
+            disk_bytes: finished.body.facts().size,
         };
-        self.appending.push(whole).await?;
-        self.upload.shorten_deadline(MULTIAPPEND_WITHIN);
+        self.pending_append.push(finished).await?;
+        self.upload.shorten_deadline(MULTIAPPEND_TIMEOUT);
         Ok(footprint)
     }
 
@@ -86,18 +86,21 @@ impl AppendState {
         let last = match self.current.finish().await {
             Ok(last) => last,
             Err(error) => {
-                self.appending.abort().await;
+                self.pending_append.abort().await;
                 return Err(error);
             }
         };
         let appended = match view {
-            Some(view) => self.appending.finish_in(view, last).await,
-            None => self.appending.finish(last).await,
+            Some(view) => self.pending_append.finish_in(view, last).await,
+            None => self.pending_append.finish(last).await,
         };
         let appended = appended.map_err(Failure::from_target_error)?;
         let numbers = appended.uids.first.get()..=appended.uids.last.get();
         let uids = numbers.filter_map(Uid::new).collect();
-        Ok(Done::with(DoneCode::AppendUid(appended.uid_validity, uids), "appended"))
+        Ok(Done::with_code(
+            DoneCode::AppendUid(appended.uid_validity, uids),
+            "appended",
+        ))
     }
 
     /// Discards all messages.
@@ -105,7 +108,7 @@ impl AppendState {
         if let Ok(writer) = self.current.writer {
             writer.abort().await;
         }
-        self.appending.abort().await;
+        self.pending_append.abort().await;
     }
 }
 

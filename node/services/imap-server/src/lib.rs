@@ -63,12 +63,15 @@ mod updates;
 
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use net::connection::Connection;
 use session::Session;
 
 pub use self::context::ImapContext;
 
 /// Serves IMAP to one client until it logs out, disconnects or times out, or the node stops.
-pub async fn serve(connection: Connection, context: Arc<ImapContext>) {
-    Session::new(connection, context).run().await;
+///
+/// The future is boxed, so that its code is compiled here and not again in each calling crate.
+pub fn serve(connection: Connection, context: Arc<ImapContext>) -> BoxFuture<'static, ()> {
+    Box::pin(async move { Session::new(connection, context).run().await })
 }

@@ -18,7 +18,7 @@ use mailstore::query::{Listing, MailboxInfo, MailboxList};
 use tokio::task::yield_now;
 
 use super::error::Failure;
-use super::limits::NAMES_PER_TURN;
+use super::limits::NAMES_PER_YIELD;
 use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
@@ -46,18 +46,19 @@ impl Session {
         if !entries.names.is_empty() {
             self.check_metadata()?;
         }
-        let all = self.account()?.list(Freshness::Latest).await?;
+        let mailbox_list = self.account()?.list(Freshness::Latest).await?;
         let listed = if options.only_subscribed {
-            subscriptions(&all, &patterns, &options).await
+            matching_subscriptions(&mailbox_list, &patterns, &options).await
         } else {
-            mailboxes(&all, &patterns, &options).await
+            matching_mailboxes(&mailbox_list, &patterns, &options).await
         };
-        let subscriptions = all.subscriptions.iter().filter(|_| options.marks_subscribed);
+        let subscriptions = mailbox_list.subscriptions.iter().filter(|_| options.marks_subscribed);
         let subscribed: HashSet<&str> = subscriptions.map(String::as_str).collect();
         for (name, listed) in listed {
-            let mut attributes = listed
-                .info
-                .map_or_else(|| vec![ListAttribute::NonExistent], |info| attributes(&all, info));
+            let mut attributes = listed.info.map_or_else(
+                || vec![ListAttribute::NonExistent],
+                |info| attributes(&mailbox_list, info),
+            );
             attributes.extend(subscribed.contains(name.as_str()).then_some(ListAttribute::Subscribed));
             let write = if listed.has_childinfo {
                 write_list_with_childinfo
@@ -84,24 +85,29 @@ impl Session {
     }
 }
 
-async fn mailboxes<'a>(
-    all: &'a MailboxList,
+async fn matching_mailboxes<'a>(
+    mailbox_list: &'a MailboxList,
     patterns: &[ListPattern],
     options: &ListOptions,
 ) -> Vec<(MailboxName, ListEntry<'a>)> {
-    let mut matcher = Matcher { patterns, tries: 0 };
+    let mut matcher = Matcher {
+        patterns,
+        match_count: 0,
+    };
     let mut listed = Vec::new();
-    for info in &all.mailboxes {
-        if has_wanted_use(all, Some(info), options)
-            && matcher.matches_from(all.hidden_top(&info.name), &info.name).await
+    for info in &mailbox_list.mailboxes {
+        if has_wanted_use(mailbox_list, Some(info), options)
+            && matcher
+                .matches_from(mailbox_list.hidden_top(&info.name), &info.name)
+                .await
             && let Ok(name) = MailboxName::new(&info.name)
         {
-            let (info, is_chosen, has_childinfo) = (Some(info), true, false);
+            let (info, meets_selection, has_childinfo) = (Some(info), true, false);
             listed.push((
                 name,
                 ListEntry {
                     info,
-                    is_selected: is_chosen,
+                    is_selected: meets_selection,
                     has_childinfo,
                 },
             ));
@@ -112,47 +118,57 @@ async fn mailboxes<'a>(
 
 /// Lists subscribed names. With RECURSIVEMATCH, a matching parent is listed for subscribed descendants that no pattern matches
 /// (RFC 5258, section 3.5).
-async fn subscriptions<'a>(
-    all: &'a MailboxList,
+async fn matching_subscriptions<'a>(
+    mailbox_list: &'a MailboxList,
     patterns: &[ListPattern],
     options: &ListOptions,
 ) -> Vec<(MailboxName, ListEntry<'a>)> {
-    let by_name: HashMap<&str, &MailboxInfo> = all.mailboxes.iter().map(|info| (info.name.as_str(), info)).collect();
-    let info_of = |name: &MailboxName| by_name.get(name.as_str()).copied();
-    let names = all.subscriptions.iter().filter_map(|name| MailboxName::new(name).ok());
-    let chosen: Vec<_> = names
-        .filter(|name| has_wanted_use(all, info_of(name), options))
+    let by_name: HashMap<&str, &MailboxInfo> = mailbox_list
+        .mailboxes
+        .iter()
+        .map(|info| (info.name.as_str(), info))
         .collect();
-    let above =
+    let info_of = |name: &MailboxName| by_name.get(name.as_str()).copied();
+    let names = mailbox_list
+        .subscriptions
+        .iter()
+        .filter_map(|name| MailboxName::new(name).ok());
+    let subscribed: Vec<_> = names
+        .filter(|name| has_wanted_use(mailbox_list, info_of(name), options))
+        .collect();
+    let ancestors =
         |name: &MailboxName| std::iter::successors(name.parent().filter(|_| options.recursive), MailboxName::parent);
-    let mut matcher = Matcher { patterns, tries: 0 };
+    let mut matcher = Matcher {
+        patterns,
+        match_count: 0,
+    };
     let mut listed: BTreeMap<MailboxName, ListEntry<'_>> = BTreeMap::new();
-    for name in &chosen {
+    for name in &subscribed {
         if matcher.matches(name.as_str()).await {
             listed.entry(name.clone()).or_default().is_selected = true;
             continue;
         }
-        for parent in above(name) {
+        for parent in ancestors(name) {
             if matcher.matches(parent.as_str()).await {
                 listed.entry(parent).or_default();
             }
         }
     }
-    for parent in chosen.iter().flat_map(above) {
+    for parent in subscribed.iter().flat_map(ancestors) {
         listed.entry(parent).and_modify(|listed| listed.has_childinfo = true);
     }
     listed.iter_mut().for_each(|(name, listed)| listed.info = info_of(name));
     listed.into_iter().collect()
 }
 
-fn has_wanted_use(all: &MailboxList, info: Option<&MailboxInfo>, options: &ListOptions) -> bool {
-    !options.only_special || info.is_some_and(|info| all.uses_of(info).next().is_some())
+fn has_wanted_use(mailbox_list: &MailboxList, info: Option<&MailboxInfo>, options: &ListOptions) -> bool {
+    !options.only_special || info.is_some_and(|info| mailbox_list.uses_of(info).next().is_some())
 }
 
 /// Matches names against patterns, and yields periodically.
 struct Matcher<'a> {
     patterns: &'a [ListPattern],
-    tries: usize,
+    match_count: usize,
 }
 
 impl Matcher<'_> {
@@ -161,13 +177,13 @@ impl Matcher<'_> {
     }
 
     /// Like `matches`, but uses only the patterns that begin with `prefix`.
-    async fn matches_from(&mut self, beginning: Option<&str>, name: &str) -> bool {
+    async fn matches_from(&mut self, prefix: Option<&str>, name: &str) -> bool {
         for pattern in self.patterns {
-            self.tries += 1;
-            if self.tries.is_multiple_of(NAMES_PER_TURN) {
+            self.match_count += 1;
+            if self.match_count.is_multiple_of(NAMES_PER_YIELD) {
                 yield_now().await;
             }
-            if beginning.is_none_or(|text| pattern.begins_with(text)) && pattern.matches(name) {
+            if prefix.is_none_or(|text| pattern.begins_with(text)) && pattern.matches(name) {
                 return true;
             }
         }
@@ -176,8 +192,8 @@ impl Matcher<'_> {
 }
 
 /// The LIST and LSUB attributes of a mailbox in `mailbox_list`.
-pub(super) fn attributes(all: &MailboxList, info: &MailboxInfo) -> Vec<ListAttribute> {
-    attributes_of(&all.listing(&info.name))
+pub(super) fn attributes(mailbox_list: &MailboxList, info: &MailboxInfo) -> Vec<ListAttribute> {
+    attributes_of(&mailbox_list.listing(&info.name))
 }
 
 /// The attributes of a listing, without `\Subscribed`, which LIST returns only on request.
@@ -191,8 +207,8 @@ fn attributes_of(listing: &Listing) -> Vec<ListAttribute> {
     } else {
         ListAttribute::HasNoChildren
     };
-    let special = listing.uses.iter().copied().map(ListAttribute::SpecialUse);
-    no_select.into_iter().chain([children]).chain(special).collect()
+    let special_uses = listing.uses.iter().copied().map(ListAttribute::SpecialUse);
+    no_select.into_iter().chain([children]).chain(special_uses).collect()
 }
 
 /// Writes an unsolicited LIST response, with all attributes.

@@ -20,8 +20,8 @@ impl Session {
             authcid: command.name,
             password: command.password,
         };
-        let checked = self.login_client().log_in(&credentials).await;
-        self.finish_login(checked)
+        let login_result = self.login_client().log_in(&credentials).await;
+        self.finish_login(login_result)
     }
 
     pub(super) fn login_client(&self) -> LoginClient<'_> {
@@ -42,12 +42,12 @@ impl Session {
     }
 
     /// Enters the authenticated state, or returns the reason for the refusal.
-    pub(super) fn finish_login(&mut self, checked: Result<Admitted, LoginError>) -> CommandResult {
-        let (user, pass) = checked.map_err(|error| self.login_failed(&error))?;
-        self.channel.admit(pass);
+    pub(super) fn finish_login(&mut self, login_result: Result<Admitted, LoginError>) -> CommandResult {
+        let (user, access_pass) = login_result.map_err(|error| self.login_failed(&error))?;
+        self.channel.admit(access_pass);
         self.account = Some(self.context.store.account(user.account, user.group));
         self.machine.set_state(SessionState::Authenticated);
-        Ok(Done::with(DoneCode::Capability(self.capabilities()), "logged in"))
+        Ok(Done::with_code(DoneCode::Capability(self.capabilities()), "logged in"))
     }
 
     fn login_failed(&mut self, error: &LoginError) -> Failure {

@@ -10,7 +10,7 @@ use mailstore::front::Freshness;
 use mailstore::query::{MailboxInfo, MailboxList};
 use tokio::task::yield_now;
 
-use super::limits::NAMES_PER_TURN;
+use super::limits::NAMES_PER_YIELD;
 use super::list::attributes;
 use super::outcome::{CommandResult, Done};
 use super::session::Session;
@@ -21,8 +21,8 @@ impl Session {
             write_separator(&mut self.channel.out, "LSUB");
             return Ok(Done::new("that is all"));
         };
-        let all = self.account()?.list(Freshness::Latest).await?;
-        for (name, attributes) in matching(&all, &patterns[0]).await {
+        let mailbox_list = self.account()?.list(Freshness::Latest).await?;
+        for (name, attributes) in matching_names(&mailbox_list, &patterns[0]).await {
             write_lsub(&mut self.channel.out, &attributes, &name, self.machine.encoding());
             self.channel.flush_if_full().await?;
         }
@@ -31,23 +31,34 @@ impl Session {
 }
 
 /// The names to show, each once, in order.
-async fn matching(all: &MailboxList, pattern: &ListPattern) -> BTreeMap<MailboxName, Vec<ListAttribute>> {
-    let by_name: HashMap<&str, &MailboxInfo> = all.mailboxes.iter().map(|info| (info.name.as_str(), info)).collect();
+async fn matching_names(
+    mailbox_list: &MailboxList,
+    pattern: &ListPattern,
+) -> BTreeMap<MailboxName, Vec<ListAttribute>> {
+    let by_name: HashMap<&str, &MailboxInfo> = mailbox_list
+        .mailboxes
+        .iter()
+        .map(|info| (info.name.as_str(), info))
+        .collect();
     let mut shown = BTreeMap::new();
-    let names = all.subscriptions.iter().filter_map(|name| MailboxName::new(name).ok());
-    for (at, name) in names.enumerate() {
-        if at.is_multiple_of(NAMES_PER_TURN) {
+    let names = mailbox_list
+        .subscriptions
+        .iter()
+        .filter_map(|name| MailboxName::new(name).ok());
+    for (index, name) in names.enumerate() {
+        if index.is_multiple_of(NAMES_PER_YIELD) {
             yield_now().await;
         }
         if pattern.matches(name.as_str()) {
             // A subscription outlives its mailbox, and the name is then not selectable.
             let mailbox = by_name.get(name.as_str());
-            let attributes = mailbox.map_or_else(|| vec![ListAttribute::NoSelect], |info| attributes(all, info));
+            let attributes =
+                mailbox.map_or_else(|| vec![ListAttribute::NoSelect], |info| attributes(mailbox_list, info));
             shown.insert(name, attributes);
         } else if pattern.has_percent() {
-            let above = std::iter::successors(name.parent(), MailboxName::parent);
-            for above in above.filter(|above| pattern.matches(above.as_str())) {
-                shown.entry(above).or_insert_with(|| vec![ListAttribute::NoSelect]);
+            let ancestor = std::iter::successors(name.parent(), MailboxName::parent);
+            for ancestor in ancestor.filter(|ancestor| pattern.matches(ancestor.as_str())) {
+                shown.entry(ancestor).or_insert_with(|| vec![ListAttribute::NoSelect]);
             }
         }
     }
@@ -59,13 +70,13 @@ mod tests {
     use super::*;
 
     async fn shown(subscriptions: &[&str], pattern: &str) -> Vec<String> {
-        let all = MailboxList {
+        let mailbox_list = MailboxList {
             mailboxes: Vec::new(),
             subscriptions: subscriptions.iter().map(|name| (*name).to_owned()).collect(),
             parents: std::collections::BTreeSet::new(),
-            holders: None,
+            special_use_mailboxes: None,
         };
-        let found = matching(&all, &ListPattern::new(pattern).unwrap()).await;
+        let found = matching_names(&mailbox_list, &ListPattern::new(pattern).unwrap()).await;
         found.keys().map(|name| name.as_str().to_owned()).collect()
     }
 

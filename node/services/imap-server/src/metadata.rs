@@ -22,7 +22,7 @@ use super::session::Session;
 
 impl Session {
     pub(super) fn offers_metadata(&self) -> bool {
-        self.account().is_ok_and(Account::has_metadata)
+        self.account().is_ok_and(Account::supports_metadata)
     }
 
     pub(super) fn check_metadata(&self) -> Result<(), Failure> {
@@ -63,7 +63,7 @@ impl Session {
             _ => account.entry_names(owner.map(|(_, id)| id), Freshness::Seen).await?,
         };
         Ok(match self.report_entries(owner, &request, &stored).await? {
-            Some(octets) => Done::with(DoneCode::LongEntries(octets), "that is all"),
+            Some(octets) => Done::with_code(DoneCode::LongEntries(octets), "that is all"),
             None => Done::new("that is all"),
         })
     }
@@ -79,11 +79,11 @@ impl Session {
         let (mailbox, id) = owner.unzip();
         let computed = mailbox.map_or_else(EntryName::admin, |_| EntryName::special_use());
         let names = expand_names(request, stored.iter().chain([&computed]));
-        let (mut rest, mut longest) = (names.as_slice(), None);
-        while !rest.is_empty() {
-            let values = self.account()?.entry_values(id, rest).await?;
+        let (mut remaining, mut largest_omitted) = (names.as_slice(), None);
+        while !remaining.is_empty() {
+            let values = self.account()?.entry_values(id, remaining).await?;
             let page;
-            (page, rest) = rest.split_at(values.len().clamp(1, rest.len()));
+            (page, remaining) = remaining.split_at(values.len().clamp(1, remaining.len()));
             let mut entries = Vec::new();
             for (name, value) in page.iter().zip(values) {
                 let value = match *name == computed {
@@ -91,8 +91,11 @@ impl Session {
                     false => value.map(|value| value.0),
                 };
                 let octets = value.as_ref().map(Vec::len);
-                if request.value_bytes_max.is_some_and(|most| octets > Some(most as usize)) {
-                    longest = longest.max(octets);
+                if request
+                    .value_bytes_max
+                    .is_some_and(|limit| octets > Some(limit as usize))
+                {
+                    largest_omitted = largest_omitted.max(octets);
                 } else if value.is_some() || request.depth == 0 {
                     entries.push((name, value));
                 }
@@ -100,18 +103,22 @@ impl Session {
             write_metadata(&mut self.channel.out, mailbox, &entries, self.machine.encoding());
             self.channel.flush_if_full().await?;
         }
-        Ok(longest)
+        Ok(largest_omitted)
     }
 }
 
 /// Returns the requested names, followed by those of `candidates` that are within the request's DEPTH.
-fn expand_names<'a>(request: &EntryRequest, known: impl Iterator<Item = &'a EntryName>) -> Vec<EntryName> {
-    let named: HashSet<&str> = request.names.iter().map(EntryName::as_str).collect();
-    let below = known.filter(|name| {
-        !named.contains(name.as_str()) && name.ancestors().take(request.depth).any(|above| named.contains(above))
+fn expand_names<'a>(request: &EntryRequest, candidates: impl Iterator<Item = &'a EntryName>) -> Vec<EntryName> {
+    let requested: HashSet<&str> = request.names.iter().map(EntryName::as_str).collect();
+    let descendants = candidates.filter(|name| {
+        !requested.contains(name.as_str())
+            && name
+                .ancestors()
+                .take(request.depth)
+                .any(|ancestor| requested.contains(ancestor))
     });
     let mut names = request.names.clone();
-    names.extend(below.cloned());
+    names.extend(descendants.cloned());
     names
 }
 
@@ -136,7 +143,7 @@ fn read_uses(value: &[u8]) -> Result<BTreeSet<SpecialUse>, Failure> {
     let text = String::from_utf8_lossy(value);
     let uses: Option<_> = text.split_ascii_whitespace().map(SpecialUse::by_attribute).collect();
     uses.ok_or_else(|| {
-        let known = SpecialUse::ALL.map(SpecialUse::attribute).join(" ");
-        Failure::no(Code::UseAttr, format!("the special uses here are {known}"))
+        let supported = SpecialUse::ALL.map(SpecialUse::attribute).join(" ");
+        Failure::no(Code::UseAttr, format!("the special uses here are {supported}"))
     })
 }

@@ -74,9 +74,9 @@ impl Octets {
         let Some(body) = &self.body else {
             return Chunks::Read(self.account.read(&self.details, range));
         };
-        let of_prefix = slice(&self.details.cold.prefix, 0, &range);
-        let of_body = slice(body, self.prefix_len(), &range);
-        Chunks::InMemory([Bytes::copy_from_slice(of_prefix), body.slice_ref(of_body)])
+        let prefix_part = slice(&self.details.cold.prefix, 0, &range);
+        let body_part = slice(body, self.prefix_len(), &range);
+        Chunks::InMemory([Bytes::copy_from_slice(prefix_part), body.slice_ref(body_part)])
     }
 
     /// Like [`Self::open`], but first reads the whole range once, to detect an unreadable message before its length is sent.
@@ -108,11 +108,13 @@ impl Chunks {
 
 /// The part of `octets` that lies in `range`, where `octets` begins at offset `start`.
 pub(super) fn slice<'a>(octets: &'a [u8], start: u64, range: &Range<u64>) -> &'a [u8] {
-    let at = |position: u64| {
-        let inside = position.saturating_sub(start);
-        usize::try_from(inside).map_or(octets.len(), |inside| inside.min(octets.len()))
+    let to_index = |position: u64| {
+        let relative = position.saturating_sub(start);
+        usize::try_from(relative).map_or(octets.len(), |relative| relative.min(octets.len()))
     };
-    octets.get(at(range.start)..at(range.end)).unwrap_or_default()
+    octets
+        .get(to_index(range.start)..to_index(range.end))
+        .unwrap_or_default()
 }
 
 #[cfg(test)]

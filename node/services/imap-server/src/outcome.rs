@@ -50,7 +50,7 @@ impl Done {
     }
 
     /// An OK with a code.
-    pub(super) const fn with(code: DoneCode, text: &'static str) -> Self {
+    pub(super) const fn with_code(code: DoneCode, text: &'static str) -> Self {
         Self { code, text }
     }
 }
@@ -58,7 +58,7 @@ impl Done {
 impl DoneCode {
     /// Returns the UIDs that the command added to the mailbox with this UIDVALIDITY, ascending. UIDVALIDITY is unique within an
     /// account.
-    pub(super) fn added_to(&self, mailbox: UidValidity) -> &[Uid] {
+    pub(super) fn uids_added_to(&self, mailbox: UidValidity) -> &[Uid] {
         match self {
             Self::AppendUid(validity, uids) if *validity == mailbox => uids,
             Self::CopyUid(copy) if copy.validity == mailbox => &copy.target,
@@ -91,7 +91,7 @@ impl CopyUid {
         let validity = steps.first()?.uid_validity;
         let source: Vec<_> = steps.iter().flat_map(|step| step.source.iter()).collect();
         let ranges = steps.iter().filter_map(|step| step.target);
-        let target = UidSet::of_ranges(ranges.map(|range| (range.first, range.last)));
+        let target = UidSet::from_ranges(ranges.map(|range| (range.first, range.last)));
         let target: Vec<_> = target.iter().collect();
         (!target.is_empty()).then_some(Self {
             validity,

@@ -15,7 +15,7 @@ impl Session {
         }
         if from.spelling.is_some() || to.spelling.is_some() {
             let old_name = from.spelling.as_deref().unwrap_or(from.name.as_str());
-            self.report_normal_name(&to.name, Some(old_name)).await;
+            self.report_normalized_name(&to.name, Some(old_name)).await;
         }
         Ok(Done::new("renamed"))
     }

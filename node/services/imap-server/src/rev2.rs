@@ -27,7 +27,7 @@ impl Session {
 
     /// Sends the normalized name of the command's mailbox (section 6.3.9.7). The command has already succeeded, so errors here do
     /// not fail it.
-    pub(super) async fn report_normal_name(&mut self, name: &MailboxName, spelling: Option<&str>) {
+    pub(super) async fn report_normalized_name(&mut self, name: &MailboxName, spelling: Option<&str>) {
         let Some(account) = self.account.as_ref().filter(|_| self.is_rev2 && spelling.is_some()) else {
             return;
         };

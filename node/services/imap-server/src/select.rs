@@ -9,23 +9,23 @@ use mailstore::front::SelectMode;
 use super::error::Failure;
 use super::list::write_listing;
 use super::outcome::{CommandResult, Done, DoneCode};
-use super::selected::{Selected, Tracking};
+use super::selected::{ChangeTracking, Selected};
 use super::session::Session;
 
 impl Session {
     pub(super) async fn select(&mut self, command: Select) -> CommandResult {
         self.open(command, SelectMode::ReadWrite).await?;
-        Ok(Done::with(DoneCode::ReadWrite, "selected"))
+        Ok(Done::with_code(DoneCode::ReadWrite, "selected"))
     }
 
     pub(super) async fn examine(&mut self, command: Select) -> CommandResult {
         self.open(command, SelectMode::ReadOnly).await?;
-        Ok(Done::with(DoneCode::ReadOnly, "open for reading"))
+        Ok(Done::with_code(DoneCode::ReadOnly, "open for reading"))
     }
 
     /// Closes the selected mailbox before another is opened, even if opening the other one then fails.
     pub(super) fn close_before_select(&mut self) {
-        if self.selected.is_some() && (self.is_rev2 || self.tracking != Tracking::Off) {
+        if self.selected.is_some() && (self.is_rev2 || self.tracking != ChangeTracking::Off) {
             response::write_untagged(
                 &mut self.channel.out,
                 Status::Ok,
@@ -69,8 +69,10 @@ impl Session {
         response::write_untagged(out, Status::Ok, Some(&id), "it stays through RENAME");
         self.selected = Some(Box::new(selected));
         self.machine.set_state(SessionState::Selected);
-        if let Some(known) = &command.qresync {
-            Box::pin(self.resync(known)).await.inspect_err(|_| self.deselect())?;
+        if let Some(client_state) = &command.qresync {
+            Box::pin(self.resync(client_state))
+                .await
+                .inspect_err(|_| self.deselect())?;
         }
         // Sent last, so that a client that disconnects earlier does not store a wrong value. Clients that have not asked get it
         // too: Thunderbird uses CONDSTORE only after it has seen this code.

@@ -22,7 +22,7 @@ use super::selection::{numbers, positions_in, ranges_of, seq_at};
 
 /// The change-tracking extension that the client has enabled. It never decreases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Tracking {
+pub(super) enum ChangeTracking {
     /// Neither CONDSTORE nor QRESYNC.
     Off,
     /// CONDSTORE: new flags come with UID and MODSEQ.
@@ -35,7 +35,7 @@ pub(super) enum Tracking {
 pub(super) struct Selected {
     pub(super) view: MailboxView,
     /// How changes are reported to the client.
-    pub(super) tracking: Tracking,
+    pub(super) tracking: ChangeTracking,
     /// Whether the client has enabled IMAP4rev2.
     pub(super) is_rev2: bool,
     /// Whether every FETCH of changed flags has the UID.
@@ -60,29 +60,29 @@ pub(super) struct Selected {
 pub(super) struct UpdateMode {
     pub(super) expunges: Expunges,
     /// Whether FETCH has the UID, as in answers to UID commands (RFC 3501, section 6.4.8).
-    pub(super) uids: bool,
+    pub(super) includes_uid: bool,
     /// Whether flag changes are reported.
-    pub(super) flags: bool,
+    pub(super) reports_flags: bool,
 }
 
 impl UpdateMode {
     /// All updates.
     pub(super) const ALL: Self = Self {
         expunges: Expunges::Report,
-        uids: false,
-        flags: true,
+        includes_uid: false,
+        reports_flags: true,
     };
     /// All updates except expunges.
     pub(super) const NO_EXPUNGES: Self = Self {
         expunges: Expunges::HoldBack,
-        uids: false,
-        flags: true,
+        includes_uid: false,
+        reports_flags: true,
     };
     /// All updates, with the UID in each FETCH.
     pub(super) const ALL_BY_UID: Self = Self {
         expunges: Expunges::Report,
-        uids: true,
-        flags: true,
+        includes_uid: true,
+        reports_flags: true,
     };
 
     /// During FETCH, STORE and SEARCH, or their forms with UID (RFC 3501, section 7.4.1).
@@ -127,7 +127,7 @@ impl Selected {
         zone: ClusterZone,
         is_rev2: bool,
     ) -> Result<Self, Failure> {
-        let feed = account.follow();
+        let feed = account.subscribe_changes();
         let view = if is_rev2 {
             account.select_without_recent(name, mode).await?
         } else {
@@ -136,7 +136,7 @@ impl Selected {
         Ok(Self {
             unfetched_from: view.uid_next(),
             view,
-            tracking: Tracking::Off,
+            tracking: ChangeTracking::Off,
             is_rev2,
             always_sends_uid: is_rev2,
             saved: NumberRanges::default(),
@@ -150,12 +150,12 @@ impl Selected {
 
     pub(super) fn enable_rev2(&mut self) {
         (self.is_rev2, self.always_sends_uid) = (true, true);
-        self.view.forget_recent();
+        self.view.disable_recent();
     }
 
-    pub(super) fn set_tracking(&mut self, tracking: Tracking) {
+    pub(super) fn set_tracking(&mut self, tracking: ChangeTracking) {
         self.tracking = tracking;
-        if tracking != Tracking::Off {
+        if tracking != ChangeTracking::Off {
             self.view.report_modseqs();
         }
     }
@@ -183,8 +183,8 @@ impl Selected {
 
     /// Sends the flags of these messages with the next updates, even if the view finds no change in them.
     pub(super) fn queue_flags(&mut self, uids: impl Iterator<Item = Uid>) {
-        let more = uids.map(|uid| uid.get()..=uid.get());
-        self.pending_flags = self.pending_flags.iter().chain(more).collect();
+        let new_ranges = uids.map(|uid| uid.get()..=uid.get());
+        self.pending_flags = self.pending_flags.iter().chain(new_ranges).collect();
     }
 
     /// Waits until updates may be pending. Cancel safe.
@@ -231,16 +231,16 @@ impl Selected {
         // Boxed to keep an idle session's future small.
         Box::pin(self.send(channel, &updates, update_mode)).await?;
         if !self.pending_flags.is_empty() {
-            Box::pin(self.send_pending_flags(channel, update_mode.uids)).await?;
+            Box::pin(self.send_pending_flags(channel, update_mode.includes_uid)).await?;
         }
         Ok(())
     }
 
-    async fn send_pending_flags(&mut self, channel: &mut Channel, uids: bool) -> Result<(), Failure> {
+    async fn send_pending_flags(&mut self, channel: &mut Channel, includes_uid: bool) -> Result<(), Failure> {
         let positions = positions_in(self.view.entries(), Numbering::Uid, &self.pending_flags);
-        if self.tracking == Tracking::Off {
-            for at in positions {
-                self.write_flags_of(&mut channel.out, seq_at(at), uids, None);
+        if self.tracking == ChangeTracking::Off {
+            for position in positions {
+                self.write_flags_of(&mut channel.out, seq_at(position), includes_uid, None);
                 channel.flush_if_full().await?;
             }
         } else {
@@ -256,11 +256,11 @@ impl Selected {
         channel: &mut Channel,
         positions: &[usize],
     ) -> Result<(), Failure> {
-        for (at, modseq) in modseqs(&self.view, positions)
+        for (position, modseq) in modseqs(&self.view, positions)
             .await
             .map_err(Failure::from_selected_error)?
         {
-            self.write_flags_of(&mut channel.out, seq_at(at), true, Some(modseq));
+            self.write_flags_of(&mut channel.out, seq_at(position), true, Some(modseq));
             channel.flush_if_full().await?;
         }
         Ok(())
@@ -273,18 +273,18 @@ impl Selected {
         updates: &Updates,
         update_mode: UpdateMode,
     ) -> Result<(), Failure> {
-        if self.tracking == Tracking::Qresync {
+        if self.tracking == ChangeTracking::Qresync {
             send_vanished(channel, false, &ranges_of(updates.vanished().map(Uid::get))).await?;
         }
         for update in updates.iter() {
             match update {
-                Update::Expunged(_) if self.tracking == Tracking::Qresync => {}
-                Update::Flags(_) if !update_mode.flags => {}
-                Update::Flags(seq) if self.tracking != Tracking::Off => {
+                Update::Expunged(_) if self.tracking == ChangeTracking::Qresync => {}
+                Update::Flags(_) if !update_mode.reports_flags => {}
+                Update::Flags(seq) if self.tracking != ChangeTracking::Off => {
                     let modseq = self.view.entry(seq).and_then(|entry| updates.modseq_of(entry.uid));
                     self.write_flags_of(&mut channel.out, seq, true, modseq);
                 }
-                _ => self.write(&mut channel.out, &update, update_mode.uids),
+                _ => self.write(&mut channel.out, &update, update_mode.includes_uid),
             }
             channel.flush_if_full().await?;
         }
@@ -303,21 +303,21 @@ impl Selected {
     }
 
     /// Writes one update in its RFC 3501 form.
-    pub(super) fn write(&self, out: &mut BytesMut, update: &Update, uids: bool) {
+    pub(super) fn write(&self, out: &mut BytesMut, update: &Update, includes_uid: bool) {
         match update {
             Update::Expunged(seq) => response::write_expunge(out, *seq),
             Update::Exists(messages) => response::write_exists(out, *messages),
             Update::Recent(messages) => response::write_recent(out, *messages),
             Update::Keywords => self.write_flags(out),
-            Update::Flags(seq) => self.write_flags_of(out, *seq, uids, None),
+            Update::Flags(seq) => self.write_flags_of(out, *seq, includes_uid, None),
         }
     }
 
     /// Writes a FETCH response with the flags of one message.
-    pub(super) fn write_flags_of(&self, out: &mut BytesMut, seq: SeqNum, uids: bool, modseq: Option<ModSeq>) {
+    pub(super) fn write_flags_of(&self, out: &mut BytesMut, seq: SeqNum, includes_uid: bool, modseq: Option<ModSeq>) {
         let Some(entry) = self.view.entry(seq) else { return };
         let mut reply = FetchReply::begin(out, seq);
-        if uids || self.always_sends_uid {
+        if includes_uid || self.always_sends_uid {
             reply.uid(out, entry.uid);
         }
         reply.flags(out, &self.flags_of(entry), self.view.is_recent(entry.uid));
@@ -331,7 +331,7 @@ impl Selected {
     pub(super) fn write_flags(&self, out: &mut BytesMut) {
         let keywords = self.view.keywords();
         let mut flags = FlagSet::from(
-            SystemFlags::NAMED
+            SystemFlags::WIRE_NAMES
                 .iter()
                 .fold(SystemFlags::NONE, |all, (flag, _)| all | *flag),
         );
@@ -342,19 +342,22 @@ impl Selected {
         } else {
             (FlagSet::default(), false, "nothing can be changed")
         };
-        let code = Code::PermanentFlags { flags: &flags, more };
+        let code = Code::PermanentFlags {
+            flags: &flags,
+            allows_new_keywords: more,
+        };
         response::write_untagged(out, Status::Ok, Some(&code), text);
     }
 
     /// The flags of a message, keywords by name.
     pub(super) fn flags_of(&self, entry: ViewEntry<'_>) -> FlagSet {
-        let known = self.view.keywords();
+        let mailbox_keywords = self.view.keywords();
         FlagSet {
             system: entry.flags,
             keywords: entry
                 .keywords
                 .iter()
-                .filter_map(|number| known.get(number).cloned())
+                .filter_map(|number| mailbox_keywords.get(number).cloned())
                 .collect(),
         }
     }

@@ -16,7 +16,9 @@ pub(super) fn ranges_of(numbers: impl IntoIterator<Item = u32>) -> NumberRanges 
 
 /// The sequence numbers or UIDs of the messages at `positions`.
 pub(super) fn numbers(view: &MailboxView, numbering: Numbering, positions: &[usize]) -> Vec<u32> {
-    let numbers = positions.iter().filter_map(|at| number_at(view, numbering, *at));
+    let numbers = positions
+        .iter()
+        .filter_map(|position| number_at(view, numbering, *position));
     numbers.collect()
 }
 
@@ -30,7 +32,7 @@ pub(super) fn number_at(view: &MailboxView, numbering: Numbering, position: usiz
 
 /// The positions of the messages that have these numbers.
 pub(super) fn positions_in(entries: &MessageList, numbering: Numbering, ranges: &NumberRanges) -> Vec<usize> {
-    let of_range = |range: RangeInclusive<u32>| match numbering {
+    let positions_of_range = |range: RangeInclusive<u32>| match numbering {
         Numbering::Sequence => {
             let first = (*range.start() as usize).saturating_sub(1);
             first..(*range.end() as usize).min(entries.len())
@@ -40,7 +42,7 @@ pub(super) fn positions_in(entries: &MessageList, numbering: Numbering, ranges: 
             first..entries.count_below(u64::from(*range.end()) + 1)
         }
     };
-    ranges.iter().flat_map(of_range).collect()
+    ranges.iter().flat_map(positions_of_range).collect()
 }
 
 /// The sequence number of the message at a position.

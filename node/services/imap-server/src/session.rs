@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use imap_wire::limits::{AUTOLOGOUT_BEFORE_LOGIN, AppendLimit};
+use imap_wire::limits::{AUTOLOGOUT_TIMEOUT_BEFORE_LOGIN, AppendLimit};
 use imap_wire::response::{self, Code, Status};
 use imap_wire::{ImapServer, SessionState, Tag};
 use mail_session::channel::{Channel, ChannelLimits};
@@ -20,17 +20,19 @@ use tokio::time::Instant;
 use super::decoder::Checkpoints;
 use super::error::{End, Failure};
 use super::incoming::AppendState;
-use super::limits::{LOGIN_WITHIN, OUTPUT_KEEP_BYTES, READ_BYTES_QUIET, SENT_IN_PLACE_BYTES, TLS_HANDSHAKE_WITHIN};
+use super::limits::{
+    LOGIN_TIMEOUT, OUTPUT_RETAINED_BYTES_MAX, READ_BYTES_QUIET, TLS_HANDSHAKE_TIMEOUT, ZERO_COPY_BYTES_MIN,
+};
 use super::outcome::CommandResult;
-use super::selected::{Selected, Tracking};
+use super::selected::{ChangeTracking, Selected};
 use super::subscription::NotifyState;
 use crate::ImapContext;
 
 static CHANNEL_LIMITS: ChannelLimits = ChannelLimits {
-    output_keep_bytes: OUTPUT_KEEP_BYTES,
-    sent_in_place_bytes: SENT_IN_PLACE_BYTES,
+    output_retained_bytes_max: OUTPUT_RETAINED_BYTES_MAX,
+    zero_copy_bytes_min: ZERO_COPY_BYTES_MIN,
     read_bytes_quiet: READ_BYTES_QUIET,
-    close_timeout: TLS_HANDSHAKE_WITHIN,
+    close_timeout: TLS_HANDSHAKE_TIMEOUT,
     // No limit: some clients stay in IDLE indefinitely.
     max_lifetime: None,
 };
@@ -45,7 +47,7 @@ pub(super) struct Session {
     /// Boxed, because a session's future stores the session twice.
     pub(super) selected: Option<Box<Selected>>,
     pub(super) in_progress: InProgress,
-    pub(super) tracking: Tracking,
+    pub(super) tracking: ChangeTracking,
     /// Whether the client has enabled IMAP4rev2.
     pub(super) is_rev2: bool,
     /// `None` until the first NOTIFY.
@@ -87,14 +89,14 @@ impl Session {
             account: None,
             selected: None,
             in_progress: InProgress::Nothing,
-            tracking: Tracking::Off,
+            tracking: ChangeTracking::Off,
             is_rev2: false,
             notify_state: None,
             checkpoints: Checkpoints::default(),
             retry_at: None,
             login_failures: 0,
-            deadline: Instant::now() + AUTOLOGOUT_BEFORE_LOGIN,
-            login_deadline: Instant::now() + LOGIN_WITHIN,
+            deadline: Instant::now() + AUTOLOGOUT_TIMEOUT_BEFORE_LOGIN,
+            login_deadline: Instant::now() + LOGIN_TIMEOUT,
         }
     }
 

@@ -41,7 +41,7 @@ impl Session {
                 StatusItem::Unseen => info.unseen.into(),
                 StatusItem::Recent => match &self.selected {
                     Some(selected) if selected.view.mailbox() == info.id => selected.view.recent().into(),
-                    _ => recent(account, info).await?,
+                    _ => count_recent(account, info).await?,
                 },
                 StatusItem::HighestModSeq => info.highest_modseq.0,
                 StatusItem::Size => info.bytes,
@@ -78,7 +78,7 @@ async fn deleted_bytes(account: &Account, info: &MailboxInfo) -> Result<u64, Sto
 }
 
 /// How many messages would be recent for the next session that selects the mailbox.
-async fn recent(account: &Account, info: &MailboxInfo) -> Result<u64, StoreError> {
+async fn count_recent(account: &Account, info: &MailboxInfo) -> Result<u64, StoreError> {
     let mut count = 0;
     let mut from = u32::try_from(info.first_recent).ok();
     while let Some(first) = from.filter(|first| u64::from(*first) < info.uid_next) {

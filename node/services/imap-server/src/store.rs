@@ -7,7 +7,7 @@ use imap_wire::Numbering;
 use imap_wire::command::{Store, StoreAction};
 use mail_model::{Keyword, ModSeq, SystemFlags, Uid};
 use mail_session::channel::Channel;
-use mailbox::limits::MESSAGES_PER_TURN;
+use mailbox::limits::MESSAGES_PER_YIELD;
 use mailbox::rows::uids;
 use mailstore::command::StoreMode;
 use mailstore::front::{Freshness, MailboxView, MessageList, Update, Updates, ViewEntry};
@@ -15,7 +15,7 @@ use mailstore::record::KeywordBits;
 
 use super::error::{End, Failure};
 use super::outcome::{CommandResult, Done, DoneCode};
-use super::selected::{Selected, Tracking, UpdateMode};
+use super::selected::{ChangeTracking, Selected, UpdateMode};
 use super::selection::numbers;
 use super::session::Session;
 
@@ -29,7 +29,7 @@ impl Session {
         let uids = uids(view, &selected.positions(command.numbering, &command.set)?);
         let update_mode = UpdateMode::during(command.numbering);
         if let Some(since) = command.unchanged_since {
-            return Box::pin(self.store_unchanged(command, &uids, since)).await;
+            return Box::pin(self.store_if_unchanged(command, &uids, since)).await;
         }
         // Mail clients often store flags that are already set. Confirming that is much cheaper than a log entry.
         if changes_nothing(&command, view, &uids) {
@@ -45,20 +45,20 @@ impl Session {
             command.silent = false;
         }
         let view = &selected.view;
-        let before = view.entries().clone();
+        let entries_before = view.entries().clone();
         let mode = mode_of(command.action);
         let stored = view
             .account()
             .store_flags(view.mailbox(), &uids, mode, &command.flags)
             .await;
         stored.map_err(Failure::from_selected_error)?;
-        self.report_result(&command, &uids, &before).await?;
+        self.report_result(&command, &uids, &entries_before).await?;
         Ok(self.store_done(&command, &uids))
     }
 
     /// Handles STORE with UNCHANGEDSINCE. The group checks the condition, because the view may be stale. Every message in the set
     /// is reported, even with `.SILENT`.
-    async fn store_unchanged(&mut self, mut command: Store, uids: &[Uid], since: ModSeq) -> CommandResult {
+    async fn store_if_unchanged(&mut self, mut command: Store, uids: &[Uid], since: ModSeq) -> CommandResult {
         let (view, mode) = (&self.selected()?.view, mode_of(command.action));
         let stored = view
             .account()
@@ -71,14 +71,14 @@ impl Session {
         if modified.is_empty() {
             return Ok(self.store_done(&command, uids));
         }
-        Ok(Done::with(
+        Ok(Done::with_code(
             DoneCode::Modified(modified),
             "some of the messages have changed",
         ))
     }
 
     /// Reports the stored flags. Flags that cannot be read now are reported later.
-    async fn report_result(&mut self, command: &Store, uids: &[Uid], before: &MessageList) -> Result<(), End> {
+    async fn report_result(&mut self, command: &Store, uids: &[Uid], entries_before: &MessageList) -> Result<(), End> {
         let Some(selected) = &mut self.selected else {
             return Ok(());
         };
@@ -86,15 +86,15 @@ impl Session {
             .sync(Freshness::Seen, UpdateMode::during(command.numbering).expunges)
             .await
         {
-            Ok(updates) => self.report_stored(command, &updates, uids, before).await,
+            Ok(updates) => self.report_stored(command, &updates, uids, entries_before).await,
             Err(failure) => Err(failure),
         };
         if let Some(selected) = &mut self.selected {
             if reported.is_err() {
                 selected.queue_flags(uids.iter().copied());
             } else if command.silent {
-                let undone = reverted_uids(command, &selected.view, uids, before);
-                selected.queue_flags(undone.into_iter());
+                let reverted = reverted_uids(command, &selected.view, uids, entries_before);
+                selected.queue_flags(reverted.into_iter());
             }
         }
         reported.or_else(Failure::ignore_unless_fatal)
@@ -108,7 +108,7 @@ impl Session {
         before: &MessageList,
     ) -> Result<(), Failure> {
         let Some(selected) = &self.selected else { return Ok(()) };
-        if selected.tracking != Tracking::Off {
+        if selected.tracking != ChangeTracking::Off {
             let requested = if command.silent { &[] } else { uids };
             return Box::pin(report_with_modseqs(selected, &mut self.channel, updates, requested)).await;
         }
@@ -117,7 +117,7 @@ impl Session {
             let is_reported_separately = match update {
                 Update::Flags(seq) => selected.view.entry(seq).is_some_and(|after| {
                     let is_predicted = || {
-                        let before = before.position(after.uid).and_then(|at| before.get(at));
+                        let before = before.position(after.uid).and_then(|position| before.get(position));
                         before.is_some_and(|before| is_expected(command, before, after, selected.view.keywords()))
                     };
                     uids.binary_search(&after.uid).is_ok() && (!command.silent || is_predicted())
@@ -143,9 +143,9 @@ impl Session {
     /// Messages that were expunged meanwhile are not an error. RFC 2180, section 4.2.3, suggests NO, but the other messages got
     /// their flags, and mail clients show a NO as a failure.
     fn store_done(&self, command: &Store, uids: &[Uid]) -> Done {
-        let is_gone = |selected: &Selected| uids.iter().any(|uid| selected.view.is_held_back(*uid));
-        if command.numbering == Numbering::Sequence && self.selected.as_deref().is_some_and(is_gone) {
-            Done::with(DoneCode::ExpungeIssued, "stored")
+        let has_expunged = |selected: &Selected| uids.iter().any(|uid| selected.view.is_held_back(*uid));
+        if command.numbering == Numbering::Sequence && self.selected.as_deref().is_some_and(has_expunged) {
+            Done::with_code(DoneCode::ExpungeIssued, "stored")
         } else {
             Done::new("stored")
         }
@@ -171,14 +171,14 @@ async fn report_with_modseqs(
 /// The messages whose flags another session has reverted since the STORE. The view finds no change in them, but the client of a
 /// silent STORE assumes one (RFC 3501, section 6.4.6).
 fn reverted_uids(command: &Store, view: &MailboxView, uids: &[Uid], before: &MessageList) -> Vec<Uid> {
-    let is_undone = |uid: &Uid| {
+    let is_reverted = |uid: &Uid| {
         let (before, after) = (before.get(before.position(*uid)?)?, view.entry(view.seq_of(*uid)?)?);
         let is_same = (before.flags, before.keywords) == (after.flags, after.keywords);
         Some(is_same && !view.is_held_back(*uid) && !is_expected(command, before, after, view.keywords()))
     };
     uids.iter()
         .copied()
-        .filter(|uid| is_undone(uid) == Some(true))
+        .filter(|uid| is_reverted(uid) == Some(true))
         .collect()
 }
 
@@ -194,22 +194,22 @@ fn mode_of(action: StoreAction) -> StoreMode {
 /// assigns the keyword numbers.
 fn changes_nothing(command: &Store, view: &MailboxView, uids: &[Uid]) -> bool {
     let mut entries = uids.iter().filter_map(|uid| view.entry(view.seq_of(*uid)?));
-    uids.len() <= MESSAGES_PER_TURN
+    uids.len() <= MESSAGES_PER_YIELD
         && command.flags.keywords.is_empty()
         && entries.all(|entry| is_expected(command, entry, entry, &[]))
 }
 
 /// Whether `after` has exactly the flags that applying only this command to `before` would give.
-fn is_expected(command: &Store, before: ViewEntry<'_>, after: ViewEntry<'_>, known: &[Keyword]) -> bool {
+fn is_expected(command: &Store, before: ViewEntry<'_>, after: ViewEntry<'_>, mailbox_keywords: &[Keyword]) -> bool {
     let mut keywords = match command.action {
         StoreAction::Replace => KeywordBits::default(),
         StoreAction::Add | StoreAction::Remove => before.keywords.clone(),
     };
-    let named = known
+    let command_keywords = mailbox_keywords
         .iter()
         .enumerate()
         .filter(|(_, keyword)| command.flags.keywords.contains(keyword));
-    for (number, _) in named {
+    for (number, _) in command_keywords {
         match command.action {
             StoreAction::Remove => keywords.remove(number),
             StoreAction::Replace | StoreAction::Add => keywords.insert(number),

@@ -10,28 +10,28 @@ use mailstore::front::{AccountWatch, Freshness};
 use tokio::time::{Instant, sleep_until};
 
 use super::error::{End, Failure};
-use super::limits::IDLE_RETRY;
-use super::selected::{Selected, Tracking, UpdateMode};
+use super::limits::IDLE_RETRY_DELAY;
+use super::selected::{ChangeTracking, Selected, UpdateMode};
 use super::session::{InProgress, Session};
 
 /// The wake-up condition of a session that waits for updates.
-pub(super) enum Wake {
+pub(super) enum WakeCondition {
     Never,
     Now,
     At(Instant),
     /// Wake on an update of the account, or of the selected mailbox if such updates may be reported.
-    ByFeeds(Option<UpdateMode>),
+    OnUpdate(Option<UpdateMode>),
 }
 
-impl Wake {
+impl WakeCondition {
     /// Cancel safe.
     pub(super) async fn wait(self, selected: Option<&mut Selected>, watch: Option<&mut AccountWatch>) {
         let update_mode = match self {
             Self::Never => return pending().await,
             Self::Now => return,
             // Boxed to keep the session's future small.
-            Self::At(retry) => return Box::pin(sleep_until(retry)).await,
-            Self::ByFeeds(update_mode) => update_mode,
+            Self::At(retry_at) => return Box::pin(sleep_until(retry_at)).await,
+            Self::OnUpdate(update_mode) => update_mode,
         };
         match (selected.zip(update_mode), watch) {
             (None, None) => pending().await,
@@ -52,7 +52,10 @@ impl Session {
     fn waiting_update_mode(&self) -> Option<UpdateMode> {
         match self.in_progress {
             InProgress::Idle { .. } => Some(UpdateMode::ALL),
-            InProgress::Nothing => self.notify_state.as_ref().map(|notifying| notifying.between_commands()),
+            InProgress::Nothing => self
+                .notify_state
+                .as_ref()
+                .map(|state| state.update_mode_between_commands()),
             _ => None,
         }
     }
@@ -60,17 +63,17 @@ impl Session {
     /// Narrows `update_mode` to the updates of the selected mailbox that the client has asked for.
     fn subscribed_updates(&self, update_mode: UpdateMode) -> Option<UpdateMode> {
         match &self.notify_state {
-            Some(notifying) => notifying.narrow(update_mode),
+            Some(state) => state.narrow(update_mode),
             None => Some(update_mode),
         }
     }
 
-    pub(super) fn wake_condition(&self) -> Wake {
+    pub(super) fn wake_condition(&self) -> WakeCondition {
         match (self.waiting_update_mode(), self.retry_at) {
-            (None, _) => Wake::Never,
-            (_, Some(retry)) => Wake::At(retry),
-            _ if self.has_pending_notifications() => Wake::Now,
-            (Some(update_mode), None) => Wake::ByFeeds(self.subscribed_updates(update_mode)),
+            (None, _) => WakeCondition::Never,
+            (_, Some(retry)) => WakeCondition::At(retry),
+            _ if self.has_pending_notifications() => WakeCondition::Now,
+            (Some(update_mode), None) => WakeCondition::OnUpdate(self.subscribed_updates(update_mode)),
         }
     }
 
@@ -84,18 +87,18 @@ impl Session {
         let Some(update_mode) = self.waiting_update_mode() else {
             return Ok(());
         };
-        let written = |session: &Self| session.channel.sent() + session.channel.out.len() as u64;
-        let before = written(self);
+        let bytes_written = |session: &Self| session.channel.bytes_sent() + session.channel.out.len() as u64;
+        let bytes_before = bytes_written(self);
         self.retry_at = match self.report_all(freshness, update_mode).await {
             Ok(()) => None,
             Err(failure) => failure
                 .ignore_unless_fatal()
-                .map(|()| Some(Instant::now() + IDLE_RETRY))?,
+                .map(|()| Some(Instant::now() + IDLE_RETRY_DELAY))?,
         };
-        if written(self) > before {
+        if bytes_written(self) > bytes_before {
             self.reset_keep_alive();
-            let tracked = self.selected.as_ref().filter(|it| it.tracking != Tracking::Off);
-            if tracked.is_some_and(|it| it.view.highest_modseq() < it.view.synced_modseq()) {
+            let tracked_mailbox = self.selected.as_ref().filter(|it| it.tracking != ChangeTracking::Off);
+            if tracked_mailbox.is_some_and(|it| it.view.highest_modseq() < it.view.synced_modseq()) {
                 // An expunge is held back, and a higher MODSEQ may have been sent.
                 self.write_highest_modseq();
             }
@@ -115,7 +118,7 @@ impl Session {
         &mut self,
         freshness: Freshness,
         update_mode: UpdateMode,
-        own: &[Uid],
+        added_uids: &[Uid],
     ) -> Result<(), Failure> {
         let (Some(update_mode), Some(selected)) = (self.subscribed_updates(update_mode), &mut self.selected) else {
             return Ok(());
@@ -126,7 +129,7 @@ impl Session {
                 .await?;
         }
         if self.has_unfetched() {
-            Box::pin(self.fetch_new(own)).await?;
+            Box::pin(self.fetch_new(added_uids)).await?;
         }
         Ok(())
     }

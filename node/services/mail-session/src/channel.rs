@@ -17,7 +17,7 @@ use tokio::sync::watch;
 use tokio::time::timeout;
 
 use super::deflate::Deflate;
-use super::limits::{OUTPUT_BYTES, READ_BYTES_BUSY, START_TLS_WITHIN, WRITE_BYTES, WRITE_WITHIN};
+use super::limits::{OUTPUT_BYTES, READ_BYTES_BUSY, START_TLS_TIMEOUT, WRITE_BYTES, WRITE_TIMEOUT};
 
 /// The client cannot be reached any more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,9 +26,9 @@ pub struct Disconnected;
 /// The bounds that differ between protocols.
 pub struct ChannelLimits {
     /// An output buffer larger than this is freed after a flush.
-    pub output_keep_bytes: usize,
+    pub output_retained_bytes_max: usize,
     /// Data of at least this size is sent directly, without a copy into the output buffer.
-    pub sent_in_place_bytes: usize,
+    pub zero_copy_bytes_min: usize,
     /// Read size for a quiet client.
     pub read_bytes_quiet: usize,
     /// Timeout for closing a connection.
@@ -69,7 +69,7 @@ pub struct Channel {
     /// Replies that were not sent yet.
     pub out: BytesMut,
     /// Bytes that were sent.
-    sent: u64,
+    bytes_sent: u64,
     read_bytes: usize,
     limits: &'static ChannelLimits,
     /// When the connection's lifetime ends, if it is limited.
@@ -88,10 +88,10 @@ impl Channel {
             connection,
             deflate: None,
             out: BytesMut::new(),
-            sent: 0,
+            bytes_sent: 0,
             read_bytes: limits.read_bytes_quiet,
             limits,
-            ends_at: limits.max_lifetime.map(|within| now() + within),
+            ends_at: limits.max_lifetime.map(|lifetime| now() + lifetime),
             stopping,
             has_reported_stop: false,
             pass: None,
@@ -158,15 +158,15 @@ impl Channel {
     }
 
     /// The bytes sent so far. Shows whether a partly written reply can still be discarded.
-    pub fn sent(&self) -> u64 {
-        self.sent
+    pub fn bytes_sent(&self) -> u64 {
+        self.bytes_sent
     }
 
     /// Sends all buffered output, and frees a large buffer, because the session may now go idle. Not cancel safe, like all
     /// methods that send.
     pub async fn flush(&mut self) -> Result<(), Disconnected> {
         self.send_buffered().await?;
-        if self.out.capacity() > self.limits.output_keep_bytes {
+        if self.out.capacity() > self.limits.output_retained_bytes_max {
             self.out = BytesMut::new();
         }
         Ok(())
@@ -190,7 +190,7 @@ impl Channel {
 
     /// Sends `bytes` after the buffered output. Small amounts are buffered too.
     pub async fn send(&mut self, bytes: &[u8]) -> Result<(), Disconnected> {
-        if bytes.len() < self.limits.sent_in_place_bytes {
+        if bytes.len() < self.limits.zero_copy_bytes_min {
             self.out.extend_from_slice(bytes);
             return self.flush_if_full().await;
         }
@@ -201,18 +201,18 @@ impl Channel {
     /// Sends `bytes` ahead of any buffered output. Call [`flush`](Self::flush) first to keep the order.
     pub async fn write(&mut self, bytes: &[u8]) -> Result<(), Disconnected> {
         for piece in bytes.chunks(WRITE_BYTES) {
-            if self.ends_at.is_some_and(|ends_at| now() >= ends_at + WRITE_WITHIN) {
+            if self.ends_at.is_some_and(|ends_at| now() >= ends_at + WRITE_TIMEOUT) {
                 return Err(Disconnected);
             }
-            let packed = self.deflate.as_mut().map(|deflate| deflate.compress(piece));
-            let packed = packed.transpose().map_err(|_| Disconnected)?;
+            let compressed = self.deflate.as_mut().map(|deflate| deflate.compress(piece));
+            let compressed = compressed.transpose().map_err(|_| Disconnected)?;
             let written = timeout(
-                WRITE_WITHIN,
-                self.connection.write_all(packed.as_deref().unwrap_or(piece)),
+                WRITE_TIMEOUT,
+                self.connection.write_all(compressed.as_deref().unwrap_or(piece)),
             )
             .await;
             written.map_err(|_| Disconnected)?.map_err(|_| Disconnected)?;
-            self.sent += piece.len() as u64;
+            self.bytes_sent += piece.len() as u64;
         }
         Ok(())
     }
@@ -222,7 +222,7 @@ impl Channel {
     pub async fn start_tls(&mut self) -> Result<(), Disconnected> {
         self.flush().await?;
         self.pass = None;
-        let started = timeout(START_TLS_WITHIN, self.connection.start_tls()).await;
+        let started = timeout(START_TLS_TIMEOUT, self.connection.start_tls()).await;
         let started = started.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
         started.map_err(|error| {
             tracing::debug!(%error, "TLS handshake failed");

@@ -78,14 +78,14 @@ impl Deflate {
         let deflater = self
             .deflater
             .get_or_insert_with(|| Compress::new(Compression::new(DEFLATE_LEVEL), false));
-        let mut packed = Vec::new();
+        let mut compressed = Vec::new();
         // The flush is complete only if it leaves spare capacity.
-        while !bytes.is_empty() || packed.len() == packed.capacity() {
-            packed.reserve(bytes.len() + DEFLATE_PLAIN_BYTES_MAX);
+        while !bytes.is_empty() || compressed.len() == compressed.capacity() {
+            compressed.reserve(bytes.len() + DEFLATE_PLAIN_BYTES_MAX);
             let consumed = deflater.total_in();
-            deflater.compress_vec(bytes, &mut packed, FlushCompress::Sync)?;
+            deflater.compress_vec(bytes, &mut compressed, FlushCompress::Sync)?;
             bytes = &bytes[(deflater.total_in() - consumed) as usize..];
         }
-        Ok(packed)
+        Ok(compressed)
     }
 }

@@ -14,12 +14,12 @@ use crate::SessionContext;
 
 /// Whether a client may send a password now: the connection is secure, or the operator has allowed its network (DESIGN D22).
 pub fn accepts_passwords(connection: &Connection, context: &SessionContext) -> bool {
-    let from = &context.settings.plaintext_passwords_from;
-    connection.is_secure() || from.contains(connection.peer().ip())
+    let allowed_networks = &context.settings.plaintext_passwords_from;
+    connection.is_secure() || allowed_networks.contains(connection.peer().ip())
 }
 
 /// The initial TLS state of a connection.
-pub fn tls_of(connection: &Connection) -> Tls {
+pub fn tls_state(connection: &Connection) -> Tls {
     match (connection.is_secure(), connection.can_start_tls()) {
         (true, _) => Tls::Active,
         (false, true) => Tls::Offered,
@@ -69,7 +69,7 @@ impl LoginClient<'_> {
             password,
         } = credentials;
         let user = self.context.auth.log_in(authcid, password, self.peer()).await;
-        self.admit(authcid, user.and_then(|user| acting_as(authzid, authcid, user)))
+        self.admit(authcid, user.and_then(|user| check_authzid(authzid, authcid, user)))
     }
 
     /// The last step of every log-in. Issues a pass if the account may have another connection, and logs a refusal. `name` is the
@@ -87,15 +87,15 @@ impl LoginClient<'_> {
 }
 
 /// Returns `user`, who has proved the password of `authcid`. Fails if `authzid` names somebody else.
-pub(crate) fn acting_as(authzid: &str, authcid: &str, user: LoggedIn) -> Result<LoggedIn, LoginError> {
-    match is_same(authzid, authcid, &user.address) {
+pub(crate) fn check_authzid(authzid: &str, authcid: &str, user: LoggedIn) -> Result<LoggedIn, LoginError> {
+    match is_same_user(authzid, authcid, &user.address) {
         true => Ok(user),
         false => Err(LoginError::Denied),
     }
 }
 
 /// Whether `authzid` (RFC 4616) names the user who logs in.
-fn is_same(authzid: &str, authcid: &str, address: &Address) -> bool {
+fn is_same_user(authzid: &str, authcid: &str, address: &Address) -> bool {
     let is_address = || Address::new(authzid).is_ok_and(|named| named == *address);
     authzid.is_empty() || authzid.eq_ignore_ascii_case(authcid) || is_address()
 }
@@ -107,11 +107,11 @@ mod tests {
     #[test]
     fn authzid_of_another_user_is_rejected() {
         let address = Address::new("ann@a.org").unwrap();
-        for own in ["", "Ann", "ann@A.org"] {
-            assert!(is_same(own, "ann", &address), "{own}");
+        for same_user in ["", "Ann", "ann@A.org"] {
+            assert!(is_same_user(same_user, "ann", &address), "{same_user}");
         }
         for other in ["bob", "bob@a.org", "ann@b.org"] {
-            assert!(!is_same(other, "ann", &address), "{other}");
+            assert!(!is_same_user(other, "ann", &address), "{other}");
         }
     }
 }

@@ -19,14 +19,16 @@ use tokio::sync::watch;
 use tokio::time::sleep_until;
 
 use super::channel::{Channel, ChannelEvent, ChannelLimits, Disconnected, Halt, now};
-use super::limits::{CLOSE_WITHIN, CONNECTION_WITHIN, OUTPUT_BYTES, OUTPUT_KEEP_BYTES, READ_BYTES_QUIET};
+use super::limits::{
+    CLOSE_TIMEOUT, CONNECTION_LIFETIME_MAX, OUTPUT_BYTES, OUTPUT_RETAINED_BYTES_MAX, READ_BYTES_QUIET,
+};
 
 static CHANNEL_LIMITS: ChannelLimits = ChannelLimits {
-    output_keep_bytes: OUTPUT_KEEP_BYTES,
-    sent_in_place_bytes: OUTPUT_BYTES,
+    output_retained_bytes_max: OUTPUT_RETAINED_BYTES_MAX,
+    zero_copy_bytes_min: OUTPUT_BYTES,
     read_bytes_quiet: READ_BYTES_QUIET,
-    close_timeout: CLOSE_WITHIN,
-    max_lifetime: Some(CONNECTION_WITHIN),
+    close_timeout: CLOSE_TIMEOUT,
+    max_lifetime: Some(CONNECTION_LIFETIME_MAX),
 };
 
 /// The session is over.
@@ -100,7 +102,7 @@ impl<M: Machine> Pump<M> {
 
     /// Waits for input, a timeout, or a signal to end the session.
     async fn wait_for_input(&mut self) -> Result<(), Disconnected> {
-        let capacity = self.machine.room();
+        let capacity = self.machine.input_capacity();
         if capacity == 0 {
             // The session left an event unanswered. Waiting would deadlock.
             tracing::error!("a session left an event unanswered, closing the connection");
@@ -155,7 +157,7 @@ mod tests {
     use smtp_wire::{AuthPolicy, Profile};
 
     use super::*;
-    use crate::limits::WRITE_WITHIN;
+    use crate::limits::WRITE_TIMEOUT;
 
     const PEER: Peer = Peer::Ip(std::net::IpAddr::V4(Ipv4Addr::LOCALHOST));
 
@@ -188,10 +190,10 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn silent_client_gets_a_timeout_reply() {
         let (mut client, mut pump, _stop) = smtp();
-        let begun = now();
+        let start = now();
         let event = pump.next().await;
         assert_eq!(event, Ok(smtp_wire::Event::Closed(smtp_wire::CloseReason::TimedOut)));
-        assert_eq!(now() - begun, smtp_wire::limits::COMMAND_TIMEOUT);
+        assert_eq!(now() - start, smtp_wire::limits::COMMAND_TIMEOUT);
         tokio::spawn(pump.close());
         client
             .run("S: 220 …\nS: 421 4.4.2 the client was silent or too slow\nS!")
@@ -202,9 +204,9 @@ mod tests {
     async fn client_that_reads_no_replies_is_disconnected() {
         let (mut client, mut pump, _stop) = smtp();
         let sending = tokio::spawn(async move { while client.try_send(b"HELP\r\n").await.is_ok() {} });
-        let begun = now();
+        let start = now();
         assert_eq!(pump.next().await, Err(Disconnected));
-        assert_eq!(now() - begun, WRITE_WITHIN);
+        assert_eq!(now() - start, WRITE_TIMEOUT);
         drop(pump);
         sending.await.expect("the client sees the end");
     }
@@ -212,7 +214,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn connection_lifetime_is_limited() {
         let (mut client, mut pump, _stop) = pop3();
-        let begun = now();
+        let start = now();
         client.send(b"USER a\r\nPASS b\r\n").await;
         let Ok(pop3_wire::Event::Auth(_)) = pump.next().await else {
             panic!("no log-in");
@@ -227,7 +229,7 @@ mod tests {
         });
         let event = pump.next().await;
         assert_eq!(event, Ok(pop3_wire::Event::Closed(pop3_wire::CloseReason::TimedOut)));
-        assert_eq!(now() - begun, CONNECTION_WITHIN);
+        assert_eq!(now() - start, CONNECTION_LIFETIME_MAX);
     }
 
     #[tokio::test(start_paused = true)]
@@ -242,21 +244,21 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn shutdown_reaches_the_session_immediately() {
         let (_client, mut pump, stop) = smtp();
-        let begun = now();
+        let start = now();
         stop.send_replace(true);
         let event = pump.next().await;
         assert_eq!(
             event,
             Ok(smtp_wire::Event::Closed(smtp_wire::CloseReason::ShuttingDown))
         );
-        assert_eq!(now(), begun);
+        assert_eq!(now(), start);
     }
 
     #[tokio::test(start_paused = true)]
     async fn long_listing_is_sent_completely_without_further_input() {
         const MESSAGES: u32 = 20_000;
         let (mut client, mut pump, _stop) = pop3();
-        let begun = now();
+        let start = now();
         client.send(b"USER a\r\nPASS b\r\nUIDL\r\n").await;
         let Ok(pop3_wire::Event::Auth(_)) = pump.next().await else {
             panic!("no log-in");
@@ -264,12 +266,12 @@ mod tests {
         let mut maildrop = Maildrop::new();
         (0..MESSAGES).for_each(|number| maildrop.push(1, &number.to_string()).expect("a legal id"));
         pump.machine.log_in(maildrop).expect("was asked");
-        let telling = tokio::spawn(async move { pump.next().await });
+        let sender_task = tokio::spawn(async move { pump.next().await });
         client.run("S: +OK …\nS: +OK …\nS: +OK …\nS: +OK …").await;
         client.run(&format!("S# {MESSAGES}\nS: .")).await;
-        assert_eq!(now(), begun);
+        assert_eq!(now(), start);
         drop(client);
-        assert_eq!(telling.await.expect("it ends"), Err(Disconnected));
+        assert_eq!(sender_task.await.expect("it ends"), Err(Disconnected));
     }
 
     #[tokio::test]

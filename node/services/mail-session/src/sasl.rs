@@ -25,7 +25,7 @@ use mail_model::{LoginExchange, LoginStep, SaslError, read_plain};
 use self::bearer::Bearer;
 use self::gs2::Binding;
 use self::scram::{ClientFirst, ServerFirst};
-use super::login::{Admitted, IMAP, LoginClient, acting_as};
+use super::login::{Admitted, IMAP, LoginClient, check_authzid};
 
 const OAUTHBEARER: &str = "OAUTHBEARER";
 const XOAUTH2: &str = "XOAUTH2";
@@ -69,8 +69,8 @@ pub enum Outcome {
     Malformed(SaslError),
 }
 
-fn challenge(text: impl Into<Vec<u8>>, awaited: ExpectedResponse) -> Outcome {
-    Outcome::Challenge(text.into(), Exchange(Box::new(awaited)))
+fn challenge(text: impl Into<Vec<u8>>, expected: ExpectedResponse) -> Outcome {
+    Outcome::Challenge(text.into(), Exchange(Box::new(expected)))
 }
 
 impl LoginClient<'_> {
@@ -98,9 +98,9 @@ impl LoginClient<'_> {
 
     /// Handles the next step of a client. `exchange` is the state that was returned with the last challenge.
     pub async fn step(self, exchange: Option<Exchange>, step: SaslStep) -> Outcome {
-        let (awaited, response) = match (step, exchange) {
+        let (expected, response) = match (step, exchange) {
             (SaslStep::Begin(mechanism, initial), _) => {
-                let awaited = match mechanism {
+                let expected = match mechanism {
                     OAUTHBEARER => ExpectedResponse::OauthBearer,
                     XOAUTH2 => ExpectedResponse::Xoauth2,
                     LOGIN => ExpectedResponse::Login(LoginExchange::new()),
@@ -108,22 +108,22 @@ impl LoginClient<'_> {
                     SCRAM_PLUS => ExpectedResponse::ScramFirst { is_plus: true },
                     _ => ExpectedResponse::Plain,
                 };
-                match (initial, &awaited) {
-                    (Some(initial), _) => (awaited, initial),
-                    (None, ExpectedResponse::Login(login)) => return challenge(login.challenge(), awaited),
-                    (None, _) => return challenge("", awaited),
+                match (initial, &expected) {
+                    (Some(initial), _) => (expected, initial),
+                    (None, ExpectedResponse::Login(login)) => return challenge(login.challenge(), expected),
+                    (None, _) => return challenge("", expected),
                 }
             }
-            (SaslStep::Response(response), Some(Exchange(awaited))) => (*awaited, response),
+            (SaslStep::Response(response), Some(Exchange(expected))) => (*expected, response),
             (SaslStep::Response(_), None) => return Outcome::Malformed(SaslError::Over),
         };
         // Boxed to keep the session's future small.
-        let outcome = Box::pin(self.handle_response(awaited, &response.0)).await;
+        let outcome = Box::pin(self.handle_response(expected, &response.0)).await;
         outcome.unwrap_or_else(Outcome::Malformed)
     }
 
-    async fn handle_response(self, awaited: ExpectedResponse, response: &[u8]) -> Result<Outcome, SaslError> {
-        Ok(match awaited {
+    async fn handle_response(self, expected: ExpectedResponse, response: &[u8]) -> Result<Outcome, SaslError> {
+        Ok(match expected {
             ExpectedResponse::Plain => Outcome::Ended(self.log_in(&read_plain(response)?).await),
             ExpectedResponse::Login(mut login) => match login.answer(response)? {
                 LoginStep::Challenge => challenge(login.challenge(), ExpectedResponse::Login(login)),
@@ -137,8 +137,8 @@ impl LoginClient<'_> {
                 let confirmed = self.context.auth.confirm(&user, Read::Local).await;
                 Outcome::Ended(self.admit(&name, confirmed.map(|_| user)))
             }
-            ExpectedResponse::OauthBearer => self.token(Bearer::of_oauthbearer(response)?).await,
-            ExpectedResponse::Xoauth2 => self.token(Bearer::of_xoauth2(response)?).await,
+            ExpectedResponse::OauthBearer => self.log_in_with_token(Bearer::parse_oauthbearer(response)?).await,
+            ExpectedResponse::Xoauth2 => self.log_in_with_token(Bearer::parse_xoauth2(response)?).await,
             ExpectedResponse::Refusal(error) => Outcome::Ended(Err(error)),
         })
     }
@@ -163,8 +163,8 @@ impl LoginClient<'_> {
         match self.context.auth.salt(&first.name).await {
             Ok(salt) => {
                 let nonce = STANDARD.encode(rand::random::<[u8; SCRAM_NONCE_BYTES]>());
-                let ours = ServerFirst::new(first, &binding, &nonce, salt);
-                challenge(ours.message.clone(), ExpectedResponse::ScramFinal(ours))
+                let server_first = ServerFirst::new(first, &binding, &nonce, salt);
+                challenge(server_first.message.clone(), ExpectedResponse::ScramFinal(server_first))
             }
             Err(error) => self.refuse(&first.name, error.into()),
         }
@@ -175,9 +175,10 @@ impl LoginClient<'_> {
         let Some(proof) = first.read_final(response)? else {
             return Ok(self.refuse(name, LoginError::BadBinding));
         };
-        let proved = self.context.auth.log_in_by_scram(name, proof, self.peer()).await;
-        let proved = proved.and_then(|(user, signature)| Ok((acting_as(&header.authzid, name, user)?, signature)));
-        Ok(match proved {
+        let login_result = self.context.auth.log_in_by_scram(name, proof, self.peer()).await;
+        let login_result =
+            login_result.and_then(|(user, signature)| Ok((check_authzid(&header.authzid, name, user)?, signature)));
+        Ok(match login_result {
             Ok((user, signature)) => {
                 let name = name.clone();
                 challenge(
@@ -189,7 +190,7 @@ impl LoginClient<'_> {
         })
     }
 
-    async fn token(self, Bearer { name, token }: Bearer) -> Outcome {
+    async fn log_in_with_token(self, Bearer { name, token }: Bearer) -> Outcome {
         let auth = &self.context.auth;
         let user = auth.log_in_by_token(&name, &token, self.peer()).await;
         match (self.admit(&name, user), auth.issuer()) {

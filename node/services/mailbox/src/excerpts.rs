@@ -29,7 +29,7 @@ impl Message<'_> {
 
     /// The sent date in seconds since 1970. Falls back to INTERNALDATE if the Date field is missing or invalid (RFC 5256, section
     /// 2.2).
-    pub(crate) fn sent(&self) -> i64 {
+    pub(crate) fn sent_seconds(&self) -> i64 {
         let sent = self.structure.and_then(Structure::sent_date);
         sent.map_or(self.hot.date.utc_seconds, |sent| sent.utc_seconds)
     }
@@ -77,7 +77,7 @@ pub(crate) async fn visit_found(
             for (position, summary) in pages.summaries(with_structure).await? {
                 let cached = cached.next();
                 let Some(summary) = summary else { continue };
-                match cached.and_then(|cached| cached.checked(&summary)) {
+                match cached.and_then(|cached| cached.verified_bytes(&summary)) {
                     Some(bytes) => visit(position, bytes)?,
                     None => visit(position, &build_excerpt(excerpt, view, &summary, list.as_ref()).await?)?,
                 }
@@ -115,6 +115,6 @@ async fn build_excerpt(
 
 /// Runs `work` on the blocking pool, so that it delays no other session.
 pub(crate) async fn run_blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Error> {
-    let done = spawn_blocking(work).await;
-    done.map_err(|error| StoreError::Inconsistent(format!("failed to sort or thread messages: {error}")).into())
+    let result = spawn_blocking(work).await;
+    result.map_err(|error| StoreError::Inconsistent(format!("failed to sort or thread messages: {error}")).into())
 }

@@ -3,21 +3,21 @@
 use std::time::Duration;
 
 /// A page of rows is read as one range if it has at most this many messages per requested message.
-pub const ROWS_READ_PER_WANTED: usize = 8;
+pub const ROWS_READ_PER_REQUESTED_MAX: usize = 8;
 /// Fewest messages that a command reads on a miss in the header field cache, so that small gaps share a query.
 pub const FIELDS_READ_MESSAGES_MIN: usize = 16;
 /// Messages whose flags are processed before the task yields.
-pub const MESSAGES_PER_TURN: usize = 4_096;
+pub const MESSAGES_PER_YIELD: usize = 4_096;
 /// Timeout of one search. A search can read a few gigabytes of text in that time.
-pub const SEARCH_WITHIN: Duration = Duration::from_secs(10 * 60);
+pub const SEARCH_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 /// Interval between progress reports of a long search. Shorter than the timeouts of clients and NAT routers.
-pub const SEARCH_PROGRESS: Duration = Duration::from_secs(15);
+pub const SEARCH_PROGRESS_INTERVAL: Duration = Duration::from_secs(15);
 /// Maximum number of strings that one search looks for in messages. Each string costs time for every octet read.
 pub const SEARCH_STRINGS_MAX: usize = 64;
 /// Maximum bytes of selected header fields that a search buffers per message.
 pub const SEARCH_FIELD_BYTES_MAX: usize = 256 << 10;
 /// Octets that a search scans before the task yields: less than a millisecond.
-pub const SEARCH_BYTES_PER_TURN: usize = 64 << 10;
+pub const SEARCH_BYTES_PER_YIELD: usize = 64 << 10;
 /// Bytes of a subject or name that a sort compares.
 pub const SORT_TEXT_BYTES_MAX: usize = 256;
 /// Maximum memory of one sort, in bytes. That is enough for the dates of a full mailbox, or for 500,000 typical subjects.
@@ -32,16 +32,19 @@ pub const THREAD_STEPS_MAX: usize = 20_000_000;
 /// Sorting, threading, copying or moving more messages than this is a heavy operation.
 pub const LIGHT_MESSAGES_MAX: usize = 1_000;
 /// How long a heavy operation waits for a permit.
-pub const TURN_WITHIN: Duration = Duration::from_mins(5);
+pub const HEAVY_PERMIT_TIMEOUT: Duration = Duration::from_mins(5);
 /// How often a waiting operation checks whether it was cancelled.
-pub const TURN_CHECKED_EVERY: Duration = Duration::from_secs(1);
+pub const CANCEL_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
-const _: () = assert!(TURN_WITHIN.as_secs() < SEARCH_WITHIN.as_secs());
-const _: () = assert!(SEARCH_PROGRESS.as_secs() < SEARCH_WITHIN.as_secs());
+const _: () = assert!(HEAVY_PERMIT_TIMEOUT.as_secs() < SEARCH_TIMEOUT.as_secs());
+const _: () = assert!(SEARCH_PROGRESS_INTERVAL.as_secs() < SEARCH_TIMEOUT.as_secs());
 
 // `holdfast config show` lists these limits with the IMAP limits.
 mail_model::limits_table!("node: imap":
-    ROWS_READ_PER_WANTED, FIELDS_READ_MESSAGES_MIN, MESSAGES_PER_TURN, SEARCH_WITHIN, SEARCH_PROGRESS,
-    SEARCH_STRINGS_MAX, SEARCH_FIELD_BYTES_MAX, SEARCH_BYTES_PER_TURN, SORT_TEXT_BYTES_MAX, SORT_BYTES_MAX,
-    THREAD_MESSAGES_MAX, THREAD_MISSING_MAX, THREAD_STEPS_MAX, LIGHT_MESSAGES_MAX, TURN_WITHIN, TURN_CHECKED_EVERY,
+    ROWS_READ_PER_REQUESTED_MAX as "ROWS_READ_PER_WANTED", FIELDS_READ_MESSAGES_MIN,
+    MESSAGES_PER_YIELD as "MESSAGES_PER_TURN", SEARCH_TIMEOUT as "SEARCH_WITHIN",
+    SEARCH_PROGRESS_INTERVAL as "SEARCH_PROGRESS", SEARCH_STRINGS_MAX, SEARCH_FIELD_BYTES_MAX,
+    SEARCH_BYTES_PER_YIELD as "SEARCH_BYTES_PER_TURN", SORT_TEXT_BYTES_MAX, SORT_BYTES_MAX, THREAD_MESSAGES_MAX,
+    THREAD_MISSING_MAX, THREAD_STEPS_MAX, LIGHT_MESSAGES_MAX, HEAVY_PERMIT_TIMEOUT as "TURN_WITHIN",
+    CANCEL_CHECK_INTERVAL as "TURN_CHECKED_EVERY",
 );

@@ -7,7 +7,7 @@ use mail_model::AccountId;
 use net::budget::HeavyCommandPermit;
 use tokio::time::{Instant, timeout};
 
-use crate::limits::{SEARCH_PROGRESS, SEARCH_WITHIN, TURN_CHECKED_EVERY, TURN_WITHIN};
+use crate::limits::{CANCEL_CHECK_INTERVAL, HEAVY_PERMIT_TIMEOUT, SEARCH_PROGRESS_INTERVAL, SEARCH_TIMEOUT};
 use crate::{Error, LimitExceeded, MailLayer};
 
 /// The caller's side of a long operation. It receives progress reports and may cancel the operation.
@@ -53,8 +53,8 @@ impl<'a> Operation<'a> {
         Self {
             layer,
             observer,
-            deadline: now + SEARCH_WITHIN,
-            next_report: now + SEARCH_PROGRESS,
+            deadline: now + SEARCH_TIMEOUT,
+            next_report: now + SEARCH_PROGRESS_INTERVAL,
         }
     }
 
@@ -66,7 +66,7 @@ impl<'a> Operation<'a> {
             return Err(LimitExceeded::SearchTime.into());
         }
         if now >= self.next_report {
-            self.next_report = now + SEARCH_PROGRESS;
+            self.next_report = now + SEARCH_PROGRESS_INTERVAL;
             self.observer.report(Progress::Searching).await?;
         }
         Ok(())
@@ -86,12 +86,12 @@ impl<'a> Operation<'a> {
         let mut permit = pin!(self.layer.budgets.heavy_commands.acquire(account));
         let started = Instant::now();
         let mut last_report = started;
-        while started.elapsed() < TURN_WITHIN {
-            if let Ok(permit) = timeout(TURN_CHECKED_EVERY, &mut permit).await {
+        while started.elapsed() < HEAVY_PERMIT_TIMEOUT {
+            if let Ok(permit) = timeout(CANCEL_CHECK_INTERVAL, &mut permit).await {
                 return Ok(Some(permit));
             }
             self.observer.check()?;
-            if last_report.elapsed() >= SEARCH_PROGRESS {
+            if last_report.elapsed() >= SEARCH_PROGRESS_INTERVAL {
                 last_report = Instant::now();
                 self.observer.report(Progress::Waiting).await?;
             }

@@ -9,7 +9,7 @@ use mailstore::front::MailboxView;
 use mailstore::limits::{DETAILS_PER_QUERY, PAGE_ROWS};
 use mailstore::query::{Details, Summary};
 
-use crate::limits::ROWS_READ_PER_WANTED;
+use crate::limits::ROWS_READ_PER_REQUESTED_MAX;
 
 /// Positions in a view whose rows are read one page after another.
 pub struct Pages<'a> {
@@ -32,38 +32,42 @@ impl<'a> Pages<'a> {
     }
 
     /// The next page of full message details.
-    pub async fn details(&mut self, structure: bool) -> Result<Page<Details>, StoreError> {
-        let (requested, wanted) = self.next_batch();
+    pub async fn details(&mut self, with_structure: bool) -> Result<Page<Details>, StoreError> {
+        let (requested, requested_uids) = self.next_batch();
         let account = self.view.account();
-        let found = account.details(self.view.mailbox(), &wanted, structure).await;
-        self.finish_page(requested, &wanted, found, |details| details.summary.uid)
+        let found = account
+            .details(self.view.mailbox(), &requested_uids, with_structure)
+            .await;
+        self.finish_page(requested, &requested_uids, found, |details| details.summary.uid)
     }
 
     /// The next page of summaries, which lack the location of the octets. Empty at the end.
-    pub async fn summaries(&mut self, structure: bool) -> Result<Page<Summary>, StoreError> {
+    pub async fn summaries(&mut self, with_structure: bool) -> Result<Page<Summary>, StoreError> {
         let Some(first) = self.positions.first().copied() else {
             return Ok(Vec::new());
         };
-        let near = self.positions.partition_point(|at| at - first < PAGE_ROWS);
-        let requested = &self.positions[..near];
+        let count_in_range = self.positions.partition_point(|position| position - first < PAGE_ROWS);
+        let requested = &self.positions[..count_in_range];
         let last = requested.last().copied().unwrap_or(first);
-        if structure || last - first >= requested.len().saturating_mul(ROWS_READ_PER_WANTED) {
-            return self.summaries_by_uid(structure).await;
+        if with_structure || last - first >= requested.len().saturating_mul(ROWS_READ_PER_REQUESTED_MAX) {
+            return self.summaries_by_uid(with_structure).await;
         }
-        let wanted = uids(self.view, requested);
-        let found = self.range(&wanted).await?;
-        self.positions = &self.positions[near..];
-        let mut page = pair(requested, &wanted, found, |summary| summary.uid);
+        let requested_uids = uids(self.view, requested);
+        let found = self.read_range(&requested_uids).await?;
+        self.positions = &self.positions[count_in_range..];
+        let mut page = pair_with_positions(requested, &requested_uids, found, |summary| summary.uid);
         self.fill_expunged(&mut page).await?;
         Ok(page)
     }
 
     /// The next page of summaries, looked up by UID instead of by range.
-    async fn summaries_by_uid(&mut self, structure: bool) -> Result<Page<Summary>, StoreError> {
-        let (requested, wanted) = self.next_batch();
+    async fn summaries_by_uid(&mut self, with_structure: bool) -> Result<Page<Summary>, StoreError> {
+        let (requested, requested_uids) = self.next_batch();
         let account = self.view.account();
-        let found = account.summaries(self.view.mailbox(), &wanted, structure).await;
-        self.finish_page(requested, &wanted, found, |summary| summary.uid)
+        let found = account
+            .summaries(self.view.mailbox(), &requested_uids, with_structure)
+            .await;
+        self.finish_page(requested, &requested_uids, found, |summary| summary.uid)
     }
 
     /// As many positions as one query may name, and their UIDs.
@@ -76,36 +80,36 @@ impl<'a> Pages<'a> {
     fn finish_page<T>(
         &mut self,
         requested: &[usize],
-        wanted: &[Uid],
+        requested_uids: &[Uid],
         found: Result<(Vec<T>, bool), StoreError>,
         uid: fn(&T) -> Uid,
     ) -> Result<Page<T>, StoreError> {
-        let (found, more) = found?;
+        let (found, is_truncated) = found?;
         // A truncated page ends after its last message. Requested messages that are missing before that message are permanently
         // gone.
-        let covered = match found.last().filter(|_| more).map(uid) {
-            Some(last) => wanted.partition_point(|uid| *uid <= last),
+        let covered = match found.last().filter(|_| is_truncated).map(uid) {
+            Some(last) => requested_uids.partition_point(|uid| *uid <= last),
             None => requested.len(),
         };
         self.positions = &self.positions[covered..];
-        Ok(pair(&requested[..covered], wanted, found, uid))
+        Ok(pair_with_positions(&requested[..covered], requested_uids, found, uid))
     }
 
-    async fn range(&self, wanted: &[Uid]) -> Result<Vec<Summary>, StoreError> {
-        let mut found = Vec::with_capacity(wanted.len());
-        let (Some(first), Some(last)) = (wanted.first(), wanted.last()) else {
+    async fn read_range(&self, requested_uids: &[Uid]) -> Result<Vec<Summary>, StoreError> {
+        let mut found = Vec::with_capacity(requested_uids.len());
+        let (Some(first), Some(last)) = (requested_uids.first(), requested_uids.last()) else {
             return Ok(found);
         };
         let mut from = Some(first.get());
-        while let Some(at) = from {
+        while let Some(first_uid) = from {
             let page = self
                 .view
                 .account()
-                .hot_page(self.view.mailbox(), at, last.get())
+                .hot_page(self.view.mailbox(), first_uid, last.get())
                 .await?;
             for message in page.messages() {
                 let (uid, hot) = message?;
-                if wanted.binary_search(&uid).is_ok() {
+                if requested_uids.binary_search(&uid).is_ok() {
                     found.push(Summary {
                         uid,
                         expunged: false,
@@ -143,17 +147,17 @@ pub async fn modseqs(view: &MailboxView, positions: &[usize]) -> Result<Vec<(usi
     let (mut pages, mut found) = (Pages::new(view, positions), Vec::new());
     while !pages.is_done() {
         let page = pages.summaries(false).await?.into_iter();
-        found.extend(page.filter_map(|(at, summary)| Some((at, view.modseq(summary?.hot.modseq)))));
+        found.extend(page.filter_map(|(position, summary)| Some((position, view.modseq(summary?.hot.modseq)))));
     }
     Ok(found)
 }
 
 /// Pairs the rows, which are in UID order, with their positions.
-fn pair<T>(requested: &[usize], wanted: &[Uid], found: Vec<T>, uid: fn(&T) -> Uid) -> Page<T> {
+fn pair_with_positions<T>(requested: &[usize], requested_uids: &[Uid], found: Vec<T>, uid: fn(&T) -> Uid) -> Page<T> {
     let mut found = found.into_iter().peekable();
-    let pairs = requested.iter().zip(wanted).map(|(at, wanted)| {
-        let row = found.next_if(|row| uid(row) == *wanted);
-        (*at, row)
+    let pairs = requested.iter().zip(requested_uids).map(|(position, requested_uids)| {
+        let row = found.next_if(|row| uid(row) == *requested_uids);
+        (*position, row)
     });
     pairs.collect()
 }
@@ -162,6 +166,6 @@ fn pair<T>(requested: &[usize], wanted: &[Uid], found: Vec<T>, uid: fn(&T) -> Ui
 #[must_use]
 pub fn uids(view: &MailboxView, positions: &[usize]) -> Vec<Uid> {
     let entries = view.entries();
-    let found = positions.iter().filter_map(|at| entries.get(*at));
+    let found = positions.iter().filter_map(|position| entries.get(*position));
     found.map(|entry| entry.uid).collect()
 }

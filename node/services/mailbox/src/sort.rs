@@ -67,7 +67,7 @@ impl Keys {
 /// The excerpt of a message is its key.
 impl Excerpt for &[SortCriterion] {
     fn cache_key(&self) -> Option<Vec<u8>> {
-        let needs_structure = |by: &SortCriterion| !matches!(by.key, SortKey::Arrival | SortKey::Size);
+        let needs_structure = |criterion: &SortCriterion| !matches!(criterion.key, SortKey::Arrival | SortKey::Size);
         self.iter()
             .any(needs_structure)
             .then(|| format!("SORT {self:?}").into_bytes())
@@ -75,30 +75,30 @@ impl Excerpt for &[SortCriterion] {
 
     fn write(&self, message: &Message<'_>, out: &mut Vec<u8>) {
         for criterion in *self {
-            let field = out.len();
+            let field_start = out.len();
             push_field(out, message, criterion.key);
             if criterion.reverse {
-                out[field..].iter_mut().for_each(|byte| *byte = !*byte);
+                out[field_start..].iter_mut().for_each(|byte| *byte = !*byte);
             }
         }
     }
 }
 
 fn push_field(out: &mut Vec<u8>, message: &Message<'_>, key: SortKey) {
-    let first = |list: fn(&Envelope) -> &[EnvelopeAddress], show: fn(&EnvelopeAddress) -> String| {
+    let first_address = |list: fn(&Envelope) -> &[EnvelopeAddress], show: fn(&EnvelopeAddress) -> String| {
         let address = message.envelope().and_then(|envelope| list(envelope).first());
         address.map(show).unwrap_or_default()
     };
     match key {
         SortKey::Arrival => push_number(out, message.hot.date.utc_seconds),
-        SortKey::Date => push_number(out, message.sent()),
+        SortKey::Date => push_number(out, message.sent_seconds()),
         SortKey::Size => push_number(out, message.hot.size.into()),
         SortKey::Subject => push_text(out, message.base_subject()),
-        SortKey::From => push_text(out, &first(|envelope| &envelope.from, local_part)),
-        SortKey::To => push_text(out, &first(|envelope| &envelope.to, local_part)),
-        SortKey::Cc => push_text(out, &first(|envelope| &envelope.cc, local_part)),
-        SortKey::DisplayFrom => push_text(out, &first(|envelope| &envelope.from, displayed)),
-        SortKey::DisplayTo => push_text(out, &first(|envelope| &envelope.to, displayed)),
+        SortKey::From => push_text(out, &first_address(|envelope| &envelope.from, local_part)),
+        SortKey::To => push_text(out, &first_address(|envelope| &envelope.to, local_part)),
+        SortKey::Cc => push_text(out, &first_address(|envelope| &envelope.cc, local_part)),
+        SortKey::DisplayFrom => push_text(out, &first_address(|envelope| &envelope.from, display_name)),
+        SortKey::DisplayTo => push_text(out, &first_address(|envelope| &envelope.to, display_name)),
     }
 }
 
@@ -123,7 +123,7 @@ fn local_part(address: &EnvelopeAddress) -> String {
 }
 
 /// RFC 5957, section 3.
-fn displayed(address: &EnvelopeAddress) -> String {
+fn display_name(address: &EnvelopeAddress) -> String {
     match (text(address.name.as_ref()), text(address.host.as_ref())) {
         (name, _) if !name.is_empty() => name,
         (_, host) if !host.is_empty() => format!("{}@{host}", local_part(address)),

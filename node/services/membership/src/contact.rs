@@ -13,13 +13,13 @@ use node_base::replicator::NodeReplicator;
 use replication::{GroupClient, Token};
 use tokio::time::{Instant, sleep, timeout_at};
 
-use crate::contact::limits::{CONTACT_EVERY, CONTACT_LASTS, CONTACT_WITHIN};
-use crate::limits::PLACEMENT_PAUSE;
+use crate::contact::limits::{CONTACT_INTERVAL, CONTACT_TIMEOUT, CONTACT_TTL};
+use crate::limits::PLACEMENT_INTERVAL_MIN;
 
 /// A topology that a majority has confirmed.
 #[derive(Clone)]
 pub struct ConfirmedTopology {
-    asked_at: Instant,
+    requested_at: Instant,
     /// The position of the directory's log.
     pub token: Token,
     /// The topology that a majority confirmed.
@@ -29,7 +29,7 @@ pub struct ConfirmedTopology {
 impl ConfirmedTopology {
     /// When the confirmation expires.
     pub fn expires_at(&self) -> Instant {
-        self.asked_at + CONTACT_LASTS
+        self.requested_at + CONTACT_TTL
     }
 }
 
@@ -37,7 +37,7 @@ impl ConfirmedTopology {
 pub struct Contact {
     replicator: NodeReplicator,
     last: Option<ConfirmedTopology>,
-    due: Instant,
+    next_poll_at: Instant,
 }
 
 impl Contact {
@@ -46,7 +46,7 @@ impl Contact {
         Self {
             replicator: replicator.clone(),
             last: None,
-            due: Instant::now(),
+            next_poll_at: Instant::now(),
         }
     }
 
@@ -55,25 +55,29 @@ impl Contact {
         let change = async {
             let Some(last) = &self.last else { return pending().await };
             // Debounce: changes often come in bursts.
-            sleep(PLACEMENT_PAUSE).await;
+            sleep(PLACEMENT_INTERVAL_MIN).await;
             self.replicator
                 .wait_applied_beyond(GroupId::SYSTEM, Some(last.token))
                 .await;
         };
-        let _ = timeout_at(self.due, change).await;
-        let asked_at = Instant::now();
-        self.due = asked_at + CONTACT_EVERY;
-        let token = self.replicator.read_index(GroupId::SYSTEM, CONTACT_WITHIN).await.ok()?;
+        let _ = timeout_at(self.next_poll_at, change).await;
+        let requested_at = Instant::now();
+        self.next_poll_at = requested_at + CONTACT_INTERVAL;
+        let token = self
+            .replicator
+            .read_index(GroupId::SYSTEM, CONTACT_TIMEOUT)
+            .await
+            .ok()?;
         // The topology is large, so it is read only after a change. After a gap, a recovered directory may repeat a token.
         let topology = match self.last.take() {
-            Some(last) if last.token == token && asked_at < last.expires_at() => last.topology,
+            Some(last) if last.token == token && requested_at < last.expires_at() => last.topology,
             _ => {
                 let directory = Directory::new(Arc::new(self.replicator.clone()));
                 Arc::new(directory.topology(Read::Fresh).await.ok()??)
             }
         };
         self.last = Some(ConfirmedTopology {
-            asked_at,
+            requested_at,
             token,
             topology,
         });

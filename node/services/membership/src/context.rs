@@ -74,10 +74,12 @@ impl NodeContext {
 
     /// The status of each replica of this node, without the idle ones.
     pub fn replica_rows(&self) -> Vec<ReplicaRow> {
-        let (all, health) = (self.replicator.status(), self.replicator.health());
-        let known = self.directory_view.borrow().clone();
-        let active = all.iter().filter(|status| !known.is_idle(status.group, status.replica));
-        active.map(|status| self.replica(status, &health)).collect()
+        let (statuses, health) = (self.replicator.status(), self.replicator.health());
+        let view = self.directory_view.borrow().clone();
+        let active = statuses
+            .iter()
+            .filter(|status| !view.is_idle(status.group, status.replica));
+        active.map(|status| self.replica_row(status, &health)).collect()
     }
 
     /// See [`NodeReport::crowding`].
@@ -99,12 +101,12 @@ impl NodeContext {
 
     /// The replicas that run on a shelf of this node.
     pub fn replicas_on(&self, shelf: ShelfId) -> Vec<ReplicaRow> {
-        let (all, health) = (self.replicator.status(), self.replicator.health());
-        let here = all.iter().filter(|status| {
+        let (statuses, health) = (self.replicator.status(), self.replicator.health());
+        let on_shelf = statuses.iter().filter(|status| {
             let mut members = status.members.iter();
             members.any(|(replica, place, _)| *replica == status.replica && place.shelf == shelf)
         });
-        here.map(|status| self.replica(status, &health)).collect()
+        on_shelf.map(|status| self.replica_row(status, &health)).collect()
     }
 
     /// Describes the problem with this node's clock, if there is one.
@@ -112,9 +114,9 @@ impl NodeContext {
         clock_warning(self.replicator.clock())
     }
 
-    fn replica(&self, status: &ReplicaStatus, health: &Health) -> ReplicaRow {
+    fn replica_row(&self, status: &ReplicaStatus, health: &Health) -> ReplicaRow {
         // A leader without a majority accepts no changes, although Raft still calls it the leader.
-        let reached = status
+        let reachability = status
             .members
             .iter()
             .map(|(_, place, votes)| (*votes, !health.is_bad(*place)));
@@ -131,7 +133,7 @@ impl NodeContext {
         ReplicaRow {
             replica: status.replica.0,
             group: status.group.0,
-            leads: status.leads && is_majority(reached),
+            leads: status.leads && is_majority(reachability),
             term: status.term,
             committed_index: status.committed_index,
             applied_index: status.applied_index,
@@ -153,18 +155,18 @@ impl NodeContext {
 /// Describes the problem with a clock, if there is one.
 fn clock_warning(clock: ClockStatus) -> Option<String> {
     let seconds = |ms: i64| {
-        let way = if ms < 0 { "behind" } else { "ahead" };
-        format!("{} s {way}", ms.unsigned_abs() / 1_000)
+        let direction = if ms < 0 { "behind" } else { "ahead" };
+        format!("{} s {direction}", ms.unsigned_abs() / 1_000)
     };
     if let Some(jumped_ms) = clock.jumped_ms {
-        let by = seconds(jumped_ms);
+        let offset = seconds(jumped_ms);
         return Some(format!(
-            "its clock has jumped {by}; the new time is not used for expiry until it is confirmed"
+            "its clock has jumped {offset}; the new time is not used for expiry until it is confirmed"
         ));
     }
-    let by = seconds(clock.ahead_ms);
-    clock.is_off.then(|| {
-        format!("its clock is {by} relative to the other nodes; it does not lead until the clock is corrected")
+    let offset = seconds(clock.ahead_ms);
+    clock.is_skewed.then(|| {
+        format!("its clock is {offset} relative to the other nodes; it does not lead until the clock is corrected")
     })
 }
 
@@ -175,15 +177,15 @@ mod tests {
     #[test]
     fn clock_warning_describes_skew_and_jumps() {
         assert_eq!(clock_warning(ClockStatus::default()), None);
-        let off = ClockStatus {
+        let skewed = ClockStatus {
             ahead_ms: -7_400,
-            is_off: true,
+            is_skewed: true,
             jumped_ms: None,
         };
-        let told = clock_warning(off).unwrap();
+        let warning = clock_warning(skewed).unwrap();
         assert!(
-            told.starts_with("its clock is 7 s behind relative to the other nodes"),
-            "{told}"
+            warning.starts_with("its clock is 7 s behind relative to the other nodes"),
+            "{warning}"
         );
         let jumped = ClockStatus {
             jumped_ms: Some(7_200_000),

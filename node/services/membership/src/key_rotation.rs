@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use async_trait::async_trait;
 use cluster_config::{Inventory, tls};
 use cluster_directory::{Directory, Keyring, Read, SecretName, SetNodeKey, SetSecret, Subject};
 use mail_model::{Level, NodeId};
@@ -20,7 +21,7 @@ use crate::keys::own::Keys;
 use crate::keys::plan::{self, KeyStep, SealStatus, SecretContext, SecretStep};
 use crate::keys::seal::{DecryptionKey, Recipients, Sealer};
 use crate::keys::{Tickets, reissue_instructions, tickets, wrappers};
-use crate::limits::{KEY_ENTERED_WITHIN, KEYS_EVERY, SECRET_SEAL_TIMEOUT};
+use crate::limits::{KEY_CHECK_INTERVAL, KEY_REGISTRATION_TIMEOUT, SECRET_SEAL_TIMEOUT};
 
 /// Receives the SRS secret and its creation time in milliseconds since 1970.
 pub type SrsKeySink = Box<dyn Fn(&[u8], u64) + Send + Sync>;
@@ -34,7 +35,7 @@ pub struct KeyRotator {
     /// The public key of the CA.
     authority: Vec<u8>,
     /// An offset added to the clock when the age of the key is computed. Tests set it.
-    ahead: Duration,
+    clock_offset: Duration,
 }
 
 /// A secret, as this node has read it.
@@ -51,7 +52,7 @@ impl OpenedSecret {
         self.content.as_deref().unwrap_or_default()
     }
 
-    fn made_ms(&self) -> u64 {
+    fn created_ms(&self) -> u64 {
         self.keyring.secret.as_ref().map_or(0, |secret| secret.created_ms)
     }
 }
@@ -63,7 +64,7 @@ struct PendingSince {
     registering: Option<Instant>,
     /// A secret is not sealed to exactly the current keys.
     unsealed: Option<Instant>,
-    stable: Stability,
+    stability: Stability,
 }
 
 /// Measures how long the dead nodes and the keys have been unchanged. A node that returns needs time to reseal a secret for the
@@ -78,6 +79,7 @@ impl Stability {
     }
 }
 
+#[async_trait]
 impl Worker for KeyRotator {
     const NAME: &'static str = "keys";
 
@@ -89,7 +91,7 @@ impl Worker for KeyRotator {
             if let Err(error) = self.rotate_once(&mut since).await {
                 tracing::debug!(%error, "key rotation failed, will retry");
             }
-            let _ = timeout(KEYS_EVERY, updates.changed()).await;
+            let _ = timeout(KEY_CHECK_INTERVAL, updates.changed()).await;
         }
     }
 }
@@ -101,7 +103,7 @@ impl KeyRotator {
         directory: Directory,
         srs_keys: SrsKeySink,
         tickets: Arc<Tickets>,
-        ahead: Duration,
+        clock_offset: Duration,
     ) -> anyhow::Result<Self> {
         let authority = tls::authority_key(&local.key.state_dir().join(tls::AUTHORITY_FILE))?;
         Ok(Self {
@@ -110,7 +112,7 @@ impl KeyRotator {
             tickets,
             srs_keys,
             authority,
-            ahead,
+            clock_offset,
         })
     }
 
@@ -118,43 +120,43 @@ impl KeyRotator {
         // Read the inventory first. It can then be ahead of the directory only if the directory has lost data.
         let inventory = self.local.machines.current();
         let keys = self.local.key.keys();
-        let openers = keys.openers()?;
-        let wrappers = match self.local.machines.has_reached(Level::ONE_NAME) {
-            true => Some(self.open(SecretName::CertificateKeys, &openers).await?),
+        let decryption_keys = keys.decryption_keys()?;
+        let certificate_keys = match self.local.machines.has_reached(Level::SERVICE_ADDRESSES) {
+            true => Some(self.open(SecretName::CertificateKeys, &decryption_keys).await?),
             false => None,
         };
-        let srs = match self.local.machines.has_reached(Level::MAIL_OUT) {
-            true => Some(self.open(SecretName::SrsKeys, &openers).await?),
+        let srs = match self.local.machines.has_reached(Level::OUTBOUND_MAIL) {
+            true => Some(self.open(SecretName::SrsKeys, &decryption_keys).await?),
             false => None,
         };
         if let Some(srs) = &srs {
-            (self.srs_keys)(srs.bytes(), srs.made_ms());
+            (self.srs_keys)(srs.bytes(), srs.created_ms());
         }
-        let tickets = self.open(SecretName::TicketKeys, &openers).await?;
-        self.tickets.set(tickets.bytes(), tickets.made_ms());
-        let secrets = Vec::from_iter([tickets].into_iter().chain(wrappers).chain(srs));
+        let tickets = self.open(SecretName::TicketKeys, &decryption_keys).await?;
+        self.tickets.set(tickets.bytes(), tickets.created_ms());
+        let secrets = Vec::from_iter([tickets].into_iter().chain(certificate_keys).chain(srs));
         let keyrings = Vec::from_iter(secrets.iter().map(|secret| &secret.keyring));
 
-        let now_s = now_ms() / 1_000 + self.ahead.as_secs();
-        let former = openers.get(1).map(|former| former.public);
+        let now_s = now_ms() / 1_000 + self.clock_offset.as_secs();
+        let former = decryption_keys.get(1).map(|former| former.public);
         let step = plan::key_step(
             &keys.lineage(),
             former,
             (&keyrings, inventory.key(self.local.id)),
             now_s,
         );
-        let entering = since.registering.take().unwrap_or_else(Instant::now);
+        let registering_since = since.registering.take().unwrap_or_else(Instant::now);
         let (name, dir) = (&self.local.name, self.local.key.state_dir());
         let problem = match step {
             KeyStep::Wait => None,
             KeyStep::Register => {
                 *since = PendingSince {
-                    registering: Some(entering),
+                    registering: Some(registering_since),
                     ..PendingSince::default()
                 };
-                let failure = self.register_key(&keys, &openers[0], keyrings[0]).await.err();
-                let lasting = failure.filter(|_| entering.elapsed() >= KEY_ENTERED_WITHIN);
-                lasting.map(|error| {
+                let failure = self.register_key(&keys, &decryption_keys[0], keyrings[0]).await.err();
+                let persistent_failure = failure.filter(|_| registering_since.elapsed() >= KEY_REGISTRATION_TIMEOUT);
+                persistent_failure.map(|error| {
                     format!("it cannot register its key in the directory, so the former key is still valid: {error}")
                 })
             }
@@ -180,8 +182,8 @@ impl KeyRotator {
             _ => None,
         });
         self.set_warning(problem.or(missing_secrets));
-        for (secret, to, step) in &steps {
-            self.maintain_secret(secret, to, step).await?;
+        for (secret, recipients, step) in &steps {
+            self.maintain_secret(secret, recipients, step).await?;
         }
         Ok(())
     }
@@ -191,7 +193,11 @@ impl KeyRotator {
         &self,
         secrets: &'s [OpenedSecret],
         inventory: &Inventory,
-        PendingSince { unsealed, stable, .. }: &mut PendingSince,
+        PendingSince {
+            unsealed,
+            stability: stable,
+            ..
+        }: &mut PendingSince,
     ) -> (Vec<(&'s OpenedSecret, Recipients, SecretStep)>, Duration) {
         let recipients = |secret: &OpenedSecret| plan::recipients(&secret.keyring, inventory);
         let is_unsealed = secrets.iter().any(|secret| {
@@ -205,16 +211,16 @@ impl KeyRotator {
         let stable = stable.update(&dead, keys, Instant::now()).min(waited);
         let planned = secrets.iter().map(|secret| {
             let context = SecretContext {
-                own: self.local.id,
+                node_id: self.local.id,
                 can_open: secret.content.is_some(),
                 is_irreplaceable: secret.name != SecretName::TicketKeys,
                 dead: &dead,
                 unsealed_for: waited,
                 stable_for: stable,
             };
-            let to = recipients(secret);
-            let step = plan::secret_step(&secret.keyring, &to, context);
-            (secret, to, step)
+            let secret_recipients = recipients(secret);
+            let step = plan::secret_step(&secret.keyring, &secret_recipients, context);
+            (secret, secret_recipients, step)
         });
         (planned.collect(), waited)
     }
@@ -227,21 +233,21 @@ impl KeyRotator {
         )
     }
 
-    fn seal(&self, name: SecretName) -> Sealer {
+    fn sealer(&self, name: SecretName) -> Sealer {
         Sealer::new(self.local.plan.cluster, name, self.authority.clone())
     }
 
-    async fn open(&self, name: SecretName, openers: &[DecryptionKey]) -> anyhow::Result<OpenedSecret> {
+    async fn open(&self, name: SecretName, decryption_keys: &[DecryptionKey]) -> anyhow::Result<OpenedSecret> {
         let keyring = self.directory.keyring(name, Read::Local).await?;
         let content = keyring
             .secret
             .as_ref()
-            .and_then(|secret| self.seal(name).open(secret, openers));
+            .and_then(|secret| self.sealer(name).open(secret, decryption_keys));
         Ok(OpenedSecret { name, keyring, content })
     }
 
     /// Sets or clears the key warning. Consecutive failures produce one event.
-    fn set_warning(&self, trouble: Option<String>) {
+    fn set_warning(&self, warning: Option<String>) {
         let NodeContext {
             key,
             journal,
@@ -249,18 +255,18 @@ impl KeyRotator {
             id,
             ..
         } = &*self.local;
-        if let Some(trouble) = trouble.as_ref().filter(|_| key.warning().is_none()) {
+        if let Some(warning) = warning.as_ref().filter(|_| key.warning().is_none()) {
             journal.record(
                 EventKind::KeyFailed,
                 Subject::Node(*id),
-                format!("node {node}: {trouble}"),
+                format!("node {node}: {warning}"),
             );
         }
-        key.set_warning(trouble);
+        key.set_warning(warning);
     }
 
-    async fn register_key(&self, keys: &Keys, opener: &DecryptionKey, keyring: &Keyring) -> anyhow::Result<()> {
-        let (node, key) = keys.directory_entry(opener);
+    async fn register_key(&self, keys: &Keys, decryption_key: &DecryptionKey, keyring: &Keyring) -> anyhow::Result<()> {
+        let (node, key) = keys.directory_entry(decryption_key);
         let replaces = keyring.keys.get(&node).copied();
         self.directory.change(SetNodeKey { node, replaces, key }).await?;
         if replaces.is_some() {
@@ -290,22 +296,27 @@ impl KeyRotator {
     }
 
     /// Creates, replaces or reseals a secret, if this node is responsible for that.
-    async fn maintain_secret(&self, secret: &OpenedSecret, to: &Recipients, step: &SecretStep) -> anyhow::Result<()> {
+    async fn maintain_secret(
+        &self,
+        secret: &OpenedSecret,
+        recipients: &Recipients,
+        step: &SecretStep,
+    ) -> anyhow::Result<()> {
         let (name, old) = (secret.name, secret.keyring.secret.as_ref());
         if matches!(step, SecretStep::Idle | SecretStep::Await(_)) {
             return Ok(());
         }
         let opened = old.zip(secret.content.as_deref());
-        let opened = opened.map(|(old, content)| (plan::seal_status(old, to), content, old.created_ms));
+        let opened = opened.map(|(old, content)| (plan::seal_status(old, recipients), content, old.created_ms));
         let next = match name {
             SecretName::TicketKeys => tickets::next_secret(opened, now_ms())?,
             SecretName::CertificateKeys | SecretName::SrsKeys => wrappers::next_secret(opened, now_ms())?,
         };
-        let Some((content, made_ms)) = next else {
+        let Some((content, created_ms)) = next else {
             return Ok(());
         };
         let version = old.map_or(0, |old| old.version) + 1;
-        let secret = self.seal(name).seal(&content, to, version, made_ms)?;
+        let secret = self.sealer(name).seal(&content, recipients, version, created_ms)?;
         self.directory.change(SetSecret { name, secret }).await?;
         if (name, step) == (SecretName::CertificateKeys, &SecretStep::Replace) {
             let text = "no node can open the secrets of the cluster, so it has made new ones. Certificates and DKIM keys are \

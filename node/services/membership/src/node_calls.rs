@@ -37,11 +37,11 @@ impl NodeCalls {
     pub async fn call<C: Call>(&self, node: &NodeConfig, call: &C) -> anyhow::Result<C::Reply> {
         let entry = self.machines.current().node(node.name.as_str()).map(|entry| entry.id);
         let id = entry.context("the node is in the cluster file but not in the inventory")?;
-        let at = node
+        let listener = node
             .listeners
             .get(&Listener::Admin)
             .context("the node's admin listener is disabled")?;
-        let stream = TcpStream::connect((node.host.as_str(), at.port)).await?;
+        let stream = TcpStream::connect((node.host.as_str(), listener.port)).await?;
         let stream = self.tls.connect(tls::server_name(id), stream).await?;
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
         ensure!(self.machines.is_member(chain), "the node's key is no longer valid");

@@ -14,14 +14,14 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 pub struct StreamAborter {
     is_aborted: AtomicBool,
     /// The waker of the single task that reads and writes the stream.
-    task: AtomicWaker,
+    waker: AtomicWaker,
 }
 
 impl StreamAborter {
     /// Makes the stream fail with `ConnectionAborted`, and wakes the task that waits on it.
     pub fn abort(&self) {
         self.is_aborted.store(true, Ordering::Release);
-        self.task.wake();
+        self.waker.wake();
     }
 
     /// Whether [`Self::abort`] has been called.
@@ -29,8 +29,8 @@ impl StreamAborter {
         self.is_aborted.load(Ordering::Acquire)
     }
 
-    fn check(&self, context: &Context<'_>) -> io::Result<()> {
-        self.task.register(context.waker());
+    fn check_not_aborted(&self, context: &Context<'_>) -> io::Result<()> {
+        self.waker.register(context.waker());
         match self.is_aborted() {
             true => Err(io::ErrorKind::ConnectionAborted.into()),
             false => Ok(()),
@@ -46,15 +46,15 @@ pub struct AbortableStream<S> {
 }
 
 impl<S: AsyncRead + Unpin> AsyncRead for AbortableStream<S> {
-    fn poll_read(mut self: Pin<&mut Self>, context: &mut Context<'_>, into: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        self.abort_handle.check(context)?;
-        Pin::new(&mut self.stream).poll_read(context, into)
+    fn poll_read(mut self: Pin<&mut Self>, context: &mut Context<'_>, buf: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
+        self.abort_handle.check_not_aborted(context)?;
+        Pin::new(&mut self.stream).poll_read(context, buf)
     }
 }
 
 impl<S: AsyncWrite + Unpin> AsyncWrite for AbortableStream<S> {
     fn poll_write(mut self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        self.abort_handle.check(context)?;
+        self.abort_handle.check_not_aborted(context)?;
         Pin::new(&mut self.stream).poll_write(context, bytes)
     }
 
@@ -64,7 +64,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for AbortableStream<S> {
         context: &mut Context<'_>,
         slices: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        self.abort_handle.check(context)?;
+        self.abort_handle.check_not_aborted(context)?;
         Pin::new(&mut self.stream).poll_write_vectored(context, slices)
     }
 

@@ -7,7 +7,7 @@ use tokio::net::{TcpListener, TcpStream, UnixListener, UnixStream};
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-use crate::limits::ACCEPT_PAUSE;
+use crate::limits::ACCEPT_RETRY_DELAY;
 use crate::peer::Peer;
 use crate::unix::SocketFile;
 
@@ -73,7 +73,7 @@ impl Acceptor {
                 Err(error) => {
                     metrics::counter!("holdfast_accept_errors_total", "listener" => self.name).increment(1);
                     tracing::warn!(listener = self.name, %error, "failed to accept a connection");
-                    sleep(ACCEPT_PAUSE).await;
+                    sleep(ACCEPT_RETRY_DELAY).await;
                 }
             }
         }
@@ -84,10 +84,10 @@ impl Socket {
     async fn accept(&self) -> io::Result<(Stream, Peer)> {
         match self {
             Self::Tcp(listener) => {
-                let (stream, from): (_, SocketAddr) = listener.accept().await?;
+                let (stream, peer_address): (_, SocketAddr) = listener.accept().await?;
                 // Replies are small, and clients wait for each reply. If setting the option fails, replies are merely delayed.
                 let _ = stream.set_nodelay(true);
-                Ok((Stream::Tcp(stream), Peer::Ip(from.ip())))
+                Ok((Stream::Tcp(stream), Peer::Ip(peer_address.ip())))
             }
             Self::Unix { listener, .. } => {
                 let (stream, _) = listener.accept().await?;

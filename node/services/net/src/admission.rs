@@ -26,7 +26,7 @@ use crate::abortable::{AbortableStream, StreamAborter};
 use crate::budget::{Client, LimitKey, RateLimiter};
 use crate::limits::{
     ACCOUNT_CONNECTIONS_MAX, ACCOUNT_CONNECTIONS_PER_CLIENT_MAX, ADMIN_CONNECTIONS_MAX,
-    ADMIN_CONNECTIONS_PER_CLIENT_MAX, VOUCHED_HOSTS_MAX,
+    ADMIN_CONNECTIONS_PER_CLIENT_MAX, AUTHENTICATED_HOSTS_MAX,
 };
 use crate::peer::Peer;
 
@@ -47,7 +47,7 @@ pub struct AdmissionLimits {
 
 impl AdmissionLimits {
     /// The limits for mail clients, from the cluster file.
-    pub fn of(config: &ClusterConfig) -> Self {
+    pub fn from_config(config: &ClusterConfig) -> Self {
         let limits = &config.limits;
         let count = |number: u32| usize::try_from(number).unwrap_or(usize::MAX);
         Self {
@@ -84,12 +84,12 @@ impl AdmissionLimits {
 /// Identifies a set of connections that are counted together.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum CountKey {
-    Of(LimitKey),
+    Shared(LimitKey),
     /// The connections of one account from one host.
-    AccountAt(AccountId, LimitKey),
+    AccountFromHost(AccountId, LimitKey),
 }
 
-const UNAUTHENTICATED: CountKey = CountKey::Of(LimitKey::Unauthenticated);
+const UNAUTHENTICATED: CountKey = CountKey::Shared(LimitKey::Unauthenticated);
 
 /// The admission state of one connection.
 struct ConnectionSlot {
@@ -97,7 +97,7 @@ struct ConnectionSlot {
     client: Client,
     /// Whether the connection is still charged to the rate limits of its networks.
     is_charged: bool,
-    sets: Vec<CountKey>,
+    count_keys: Vec<CountKey>,
     abort_handle: Arc<StreamAborter>,
 }
 
@@ -106,10 +106,10 @@ struct Counts {
     slots: HashMap<u64, ConnectionSlot>,
     next_number: u64,
     /// The number of live tickets, including those of displaced connections whose sessions have not ended yet.
-    tickets: usize,
+    live_tickets: usize,
     /// The connection numbers that are counted under each key. Contains no empty sets.
     members: HashMap<CountKey, BTreeSet<u64>>,
-    rate: RateLimiter,
+    rate_limiter: RateLimiter,
     /// The hosts that have authenticated without an account, most recent first. See [`Ticket::mark_authenticated`].
     authenticated_hosts: VecDeque<LimitKey>,
 }
@@ -145,9 +145,9 @@ impl Admission {
         let counts = Mutex::new(Counts {
             slots: HashMap::new(),
             next_number: 0,
-            tickets: 0,
+            live_tickets: 0,
             members: HashMap::new(),
-            rate: RateLimiter::new(burst.into(), limits.client_interval * burst),
+            rate_limiter: RateLimiter::new(burst.into(), limits.client_interval * burst),
             authenticated_hosts: VecDeque::new(),
         });
         Self {
@@ -164,24 +164,24 @@ impl Admission {
     pub fn admit_unassigned(&self) -> Option<Ticket> {
         let (mut counts, total_max) = (self.inner.counts(), self.inner.limits.total_max);
         // The node has two file descriptors for each connection slot.
-        if counts.slots.len() - counts.len(UNAUTHENTICATED) >= total_max || counts.tickets / 2 >= total_max {
+        if counts.slots.len() - counts.len(UNAUTHENTICATED) >= total_max || counts.live_tickets / 2 >= total_max {
             return None;
         }
-        let (number, cutter) = (counts.next_number, Arc::<StreamAborter>::default());
+        let (number, aborter) = (counts.next_number, Arc::<StreamAborter>::default());
         counts.next_number += 1;
-        counts.tickets += 1;
+        counts.live_tickets += 1;
         let slot = ConnectionSlot {
             client: Client::Trusted,
             is_charged: false,
-            sets: Vec::new(),
-            abort_handle: cutter.clone(),
+            count_keys: Vec::new(),
+            abort_handle: aborter.clone(),
         };
         counts.slots.insert(number, slot);
         let inner = self.inner.clone();
         Some(Ticket {
             inner,
             number,
-            abort_handle: cutter,
+            abort_handle: aborter,
         })
     }
 }
@@ -190,31 +190,33 @@ impl Ticket {
     /// Assigns the connection to its client. Call it only once. Returns whether that client may have another connection.
     pub fn try_assign_client(&self, peer: Peer) -> bool {
         let (mut counts, limits) = (self.inner.counts(), &self.inner.limits);
-        let client = Client::at(peer.ip(), &limits.trusted);
-        let mut sets = Vec::new();
+        let client = Client::from_address(peer.ip(), &limits.trusted);
+        let mut count_keys = Vec::new();
         if let Some(host) = client.limit_keys().next() {
-            if counts.len(CountKey::Of(host)) >= limits.client_max || !counts.rate.wait_time(client).is_zero() {
+            if counts.len(CountKey::Shared(host)) >= limits.client_max
+                || !counts.rate_limiter.wait_time(client).is_zero()
+            {
                 return false;
             }
-            sets.push(CountKey::Of(host));
+            count_keys.push(CountKey::Shared(host));
             if !counts.authenticated_hosts.contains(&host) {
                 for network in client.limit_keys().skip(1) {
-                    if counts.len(CountKey::Of(network)) >= limits.client_max * network.host_multiplier() as usize {
-                        counts.displace_oldest(CountKey::Of(network));
+                    if counts.len(CountKey::Shared(network)) >= limits.client_max * network.host_multiplier() as usize {
+                        counts.displace_oldest(CountKey::Shared(network));
                     }
-                    sets.push(CountKey::Of(network));
+                    count_keys.push(CountKey::Shared(network));
                 }
-                sets.push(UNAUTHENTICATED);
+                count_keys.push(UNAUTHENTICATED);
             }
         }
         if counts.slots.len() > limits.total_max && !counts.displace_oldest(UNAUTHENTICATED) {
             return false;
         }
-        counts.rate.charge(client, 1);
+        counts.rate_limiter.charge(client, 1);
         if let Some(slot) = counts.slots.get_mut(&self.number) {
             (slot.client, slot.is_charged) = (client, true);
         }
-        counts.move_to(self.number, sets);
+        counts.move_to(self.number, count_keys);
         true
     }
 
@@ -230,20 +232,22 @@ impl Ticket {
         };
         // Refund even if the login is refused: a client that keeps retrying must not use up the rate of its neighbours.
         if std::mem::take(&mut slot.is_charged) {
-            counts.rate.refund(client.limit_keys().skip(usize::from(counts_host)));
+            counts
+                .rate_limiter
+                .refund(client.limit_keys().skip(usize::from(counts_host)));
         }
-        let (here, anywhere) = (
-            CountKey::AccountAt(account, host),
-            CountKey::Of(LimitKey::Account(account)),
+        let (host_key, account_key) = (
+            CountKey::AccountFromHost(account, host),
+            CountKey::Shared(LimitKey::Account(account)),
         );
         // If the per-client limit is higher, it also raises the per-account limits.
-        let is_full = |set, most: usize| counts.len(set) >= most.max(self.inner.limits.client_max);
-        if is_full(here, ACCOUNT_CONNECTIONS_PER_CLIENT_MAX) || is_full(anywhere, ACCOUNT_CONNECTIONS_MAX) {
+        let is_full = |set, limit: usize| counts.len(set) >= limit.max(self.inner.limits.client_max);
+        if is_full(host_key, ACCOUNT_CONNECTIONS_PER_CLIENT_MAX) || is_full(account_key, ACCOUNT_CONNECTIONS_MAX) {
             return false;
         }
-        let mut sets = vec![here, anywhere];
-        sets.extend(counts_host.then_some(CountKey::Of(host)));
-        counts.move_to(self.number, sets);
+        let mut count_keys = vec![host_key, account_key];
+        count_keys.extend(counts_host.then_some(CountKey::Shared(host)));
+        counts.move_to(self.number, count_keys);
         true
     }
 
@@ -255,18 +259,18 @@ impl Ticket {
         let Some(host) = slot.and_then(|slot| slot.client.limit_keys().next()) else {
             return;
         };
-        counts.move_to(self.number, vec![CountKey::Of(host)]);
-        counts.authenticated_hosts.retain(|known| *known != host);
+        counts.move_to(self.number, vec![CountKey::Shared(host)]);
+        counts.authenticated_hosts.retain(|other_host| *other_host != host);
         counts.authenticated_hosts.push_front(host);
-        counts.authenticated_hosts.truncate(VOUCHED_HOSTS_MAX);
+        counts.authenticated_hosts.truncate(AUTHENTICATED_HOSTS_MAX);
     }
 
     /// Wraps the connection's stream, so that the stream fails when the connection is displaced.
     pub fn guard<S>(&self, stream: S) -> AbortableStream<S> {
-        let cutter = self.abort_handle.clone();
+        let aborter = self.abort_handle.clone();
         AbortableStream {
             stream,
-            abort_handle: cutter,
+            abort_handle: aborter,
         }
     }
 }
@@ -274,7 +278,7 @@ impl Ticket {
 impl Drop for Ticket {
     fn drop(&mut self) {
         let mut counts = self.inner.counts();
-        counts.tickets -= 1;
+        counts.live_tickets -= 1;
         counts.remove(self.number);
     }
 }
@@ -289,7 +293,7 @@ impl Counts {
         let Some(slot) = self.slots.get_mut(&number) else {
             return;
         };
-        for set in std::mem::replace(&mut slot.sets, sets) {
+        for set in std::mem::replace(&mut slot.count_keys, sets) {
             if let Some(members) = self.members.get_mut(&set) {
                 members.remove(&number);
                 if members.is_empty() {
@@ -297,7 +301,7 @@ impl Counts {
                 }
             }
         }
-        for set in &slot.sets {
+        for set in &slot.count_keys {
             self.members.entry(*set).or_default().insert(number);
         }
     }

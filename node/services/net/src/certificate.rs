@@ -28,20 +28,20 @@ use rustls::sign::CertifiedKey;
 #[derive(Clone, Debug)]
 pub struct Identity {
     /// The chain and the signing key, in the form that rustls uses.
-    pub certified: Arc<CertifiedKey>,
+    pub certified_key: Arc<CertifiedKey>,
     /// When the certificate expires, in milliseconds since 1970.
     pub expires_ms: u64,
 }
 
 impl Identity {
     fn new(chain: Vec<CertificateDer<'static>>, key: PrivateKeyDer<'static>) -> anyhow::Result<Self> {
-        let end = chain
+        let expiry = chain
             .first()
             .and_then(certificate_der_expiry)
             .context("the chain has no certificate")?;
         Ok(Self {
-            certified: Arc::new(CertifiedKey::from_der(chain, key, &default_provider())?),
-            expires_ms: end.duration_since(UNIX_EPOCH)?.as_secs() * 1_000,
+            certified_key: Arc::new(CertifiedKey::from_der(chain, key, &default_provider())?),
+            expires_ms: expiry.duration_since(UNIX_EPOCH)?.as_secs() * 1_000,
         })
     }
 
@@ -49,16 +49,19 @@ impl Identity {
     ///
     /// # Errors
     /// When the chain or the key cannot be parsed, or the key does not match the certificate.
-    pub fn of_pem(chain: &str, key: Vec<u8>) -> anyhow::Result<Self> {
+    pub fn from_pem(chain: &str, key: Vec<u8>) -> anyhow::Result<Self> {
         let chain = CertificateDer::pem_slice_iter(chain.as_bytes()).collect::<Result<_, _>>()?;
         Self::new(chain, PrivateKeyDer::Pkcs8(key.into()))
     }
 
     /// Whether the certificate is valid for this name.
     pub fn covers(&self, name: &str) -> bool {
-        let leaf = self.certified.end_entity_cert().and_then(ParsedCertificate::try_from);
-        let asked = leaf.ok().zip(ServerName::try_from(name).ok());
-        asked.is_some_and(|(leaf, name)| verify_server_name(&leaf, &name).is_ok())
+        let leaf = self
+            .certified_key
+            .end_entity_cert()
+            .and_then(ParsedCertificate::try_from);
+        let leaf_and_name = leaf.ok().zip(ServerName::try_from(name).ok());
+        leaf_and_name.is_some_and(|(leaf, name)| verify_server_name(&leaf, &name).is_ok())
     }
 }
 
@@ -69,7 +72,7 @@ pub struct ServiceCertificate {
     /// The names of the service. A client that asks for none of the cluster's names is treated as asking for the first name.
     names: Vec<Domain>,
     /// Whether the cluster orders certificates through ACME. If so, the certificate from the files need not cover `names`.
-    is_ordering: bool,
+    uses_acme: bool,
     certificates: RwLock<CertificateSet>,
 }
 
@@ -77,13 +80,13 @@ pub struct ServiceCertificate {
 struct CertificateSet {
     from_files: Identity,
     /// The certificates ordered by ACME, by name.
-    ordered: BTreeMap<String, Identity>,
+    acme: BTreeMap<String, Identity>,
 }
 
 impl CertificateSet {
     /// Returns the best certificate for `name`, or `None` if no certificate covers it. An expired certificate is the last resort.
-    fn covering(&self, name: &str, now_ms: u64) -> Option<&Identity> {
-        let ordered = self.ordered.get(name);
+    fn find_for_name(&self, name: &str, now_ms: u64) -> Option<&Identity> {
+        let ordered = self.acme.get(name);
         let is_valid = |identity: &&Identity| now_ms < identity.expires_ms;
         ordered.filter(is_valid).or_else(|| {
             let from_files = Some(&self.from_files).filter(|own| own.covers(name));
@@ -97,16 +100,16 @@ impl ServiceCertificate {
     ///
     /// # Errors
     /// When the files are unusable for TLS.
-    pub fn load(files: CertificateFiles, names: Vec<Domain>, is_ordering: bool) -> anyhow::Result<Arc<Self>> {
-        let choice = RwLock::new(CertificateSet {
-            from_files: read(&files, &names, is_ordering)?,
-            ordered: BTreeMap::new(),
+    pub fn load(files: CertificateFiles, names: Vec<Domain>, uses_acme: bool) -> anyhow::Result<Arc<Self>> {
+        let certificates = RwLock::new(CertificateSet {
+            from_files: read_identity(&files, &names, uses_acme)?,
+            acme: BTreeMap::new(),
         });
         Ok(Arc::new(Self {
             files,
             names,
-            is_ordering,
-            certificates: choice,
+            uses_acme,
+            certificates,
         }))
     }
 
@@ -115,21 +118,21 @@ impl ServiceCertificate {
     /// # Errors
     /// As [`Self::load`].
     pub fn reload(&self) -> anyhow::Result<()> {
-        let identity = read(&self.files, &self.names, self.is_ordering)?;
+        let identity = read_identity(&self.files, &self.names, self.uses_acme)?;
         self.certificates_mut().from_files = identity;
         Ok(())
     }
 
     /// Replaces the set of ACME certificates. Each certificate is served for the name that is its key.
-    pub fn set_ordered(&self, ordered: BTreeMap<String, Identity>) {
-        self.certificates_mut().ordered = ordered;
+    pub fn set_acme_certificates(&self, ordered: BTreeMap<String, Identity>) {
+        self.certificates_mut().acme = ordered;
     }
 
     /// Returns a TLS configuration that always serves the current certificates. Blocks.
     ///
     /// # Errors
     /// As [`Self::load`].
-    pub fn tls(self: &Arc<Self>) -> anyhow::Result<ServerConfig> {
+    pub fn tls_config(self: &Arc<Self>) -> anyhow::Result<ServerConfig> {
         let mut config = tls::service_config(&self.files)?;
         config.cert_resolver = self.clone();
         Ok(config)
@@ -137,28 +140,30 @@ impl ServiceCertificate {
 
     /// Returns the certificate for a client that asks for this name (in lower case), or for no name.
     pub fn for_name(&self, name: Option<&str>) -> Identity {
-        let (choice, now_ms) = (self.certificates(), now_ms());
-        if choice.ordered.is_empty() {
-            return choice.from_files.clone();
+        let (certificates, now_ms) = (self.certificates(), now_ms());
+        if certificates.acme.is_empty() {
+            return certificates.from_files.clone();
         }
         let mut names = name.into_iter().chain(self.names.first().map(Domain::as_str));
-        let found = names.find_map(|name| choice.covering(name, now_ms));
-        found.unwrap_or(&choice.from_files).clone()
+        let identity = names.find_map(|name| certificates.find_for_name(name, now_ms));
+        identity.unwrap_or(&certificates.from_files).clone()
     }
 
     /// Returns the earliest expiry of the certificates served for the names of the service.
     pub fn earliest_expiry(&self) -> SystemTime {
-        let ends = self
+        let expiries = self
             .names
             .iter()
             .map(|name| self.for_name(Some(name.as_str())).expires_ms);
-        UNIX_EPOCH + Duration::from_millis(ends.min().unwrap_or(0))
+        UNIX_EPOCH + Duration::from_millis(expiries.min().unwrap_or(0))
     }
 
     /// Whether every name of the service has an ACME certificate.
-    pub fn is_ordered(&self) -> bool {
-        let choice = self.certificates();
-        self.names.iter().all(|name| choice.ordered.contains_key(name.as_str()))
+    pub fn has_all_acme_certificates(&self) -> bool {
+        let certificates = self.certificates();
+        self.names
+            .iter()
+            .all(|name| certificates.acme.contains_key(name.as_str()))
     }
 
     fn certificates(&self) -> RwLockReadGuard<'_, CertificateSet> {
@@ -173,18 +178,18 @@ impl ServiceCertificate {
 impl ResolvesServerCert for ServiceCertificate {
     fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
         let name = hello.server_name().map(|name| name.trim_end_matches('.'));
-        Some(self.for_name(name).certified)
+        Some(self.for_name(name).certified_key)
     }
 }
 
 /// Reads the certificate files. Accepts a certificate even if mail clients will reject it, because other servers deliver without
 /// verifying it.
-fn read(files: &CertificateFiles, names: &[Domain], is_ordering: bool) -> anyhow::Result<Identity> {
-    let checked = check_service_certificate(files, names, SystemTime::now());
-    for problem in checked.err().into_iter().flatten() {
+fn read_identity(files: &CertificateFiles, names: &[Domain], uses_acme: bool) -> anyhow::Result<Identity> {
+    let check_result = check_service_certificate(files, names, SystemTime::now());
+    for problem in check_result.err().into_iter().flatten() {
         if problem.is_fatal() {
             return Err(problem.into());
-        } else if !is_ordering {
+        } else if !uses_acme {
             tracing::error!(%problem, "mail clients will not trust this node");
         }
     }
@@ -202,10 +207,10 @@ mod tests {
     const NAME: &str = "mail.a.org";
 
     fn renew(files: &CertificateFiles) -> CertificateDer<'static> {
-        let made = rcgen::generate_simple_self_signed([NAME.to_owned()]).unwrap();
-        std::fs::write(&files.chain, made.cert.pem()).unwrap();
-        std::fs::write(&files.key, made.signing_key.serialize_pem()).unwrap();
-        made.cert.der().clone()
+        let generated = rcgen::generate_simple_self_signed([NAME.to_owned()]).unwrap();
+        std::fs::write(&files.chain, generated.cert.pem()).unwrap();
+        std::fs::write(&files.key, generated.signing_key.serialize_pem()).unwrap();
+        generated.cert.der().clone()
     }
 
     async fn serves(server: &TlsAcceptor, certificate: &CertificateDer<'static>) -> bool {
@@ -214,9 +219,9 @@ mod tests {
         let client = ClientConfig::builder()
             .with_root_certificates(roots)
             .with_no_client_auth();
-        let (near, far) = tokio::io::duplex(1 << 16);
-        let connect = TlsConnector::from(Arc::new(client)).connect(NAME.try_into().unwrap(), near);
-        tokio::join!(connect, server.accept(far)).0.is_ok()
+        let (client_side, server_side) = tokio::io::duplex(1 << 16);
+        let connect = TlsConnector::from(Arc::new(client)).connect(NAME.try_into().unwrap(), client_side);
+        tokio::join!(connect, server.accept(server_side)).0.is_ok()
     }
 
     #[tokio::test]
@@ -226,7 +231,7 @@ mod tests {
         let old = renew(&files);
         let old_key = std::fs::read(&files.key).unwrap();
         let certificate = ServiceCertificate::load(files.clone(), vec![Domain::new(NAME).unwrap()], false).unwrap();
-        let server = TlsAcceptor::from(Arc::new(certificate.tls().unwrap()));
+        let server = TlsAcceptor::from(Arc::new(certificate.tls_config().unwrap()));
         renew(&files);
         std::fs::write(&files.key, old_key).unwrap();
         assert!(certificate.reload().is_err() && serves(&server, &old).await);
@@ -235,31 +240,31 @@ mod tests {
         assert!(serves(&server, &new).await && !serves(&server, &old).await);
     }
 
-    fn ordered(name: &str, end_ms: u64) -> (String, Identity) {
-        let made = rcgen::generate_simple_self_signed([name.to_owned()]).unwrap();
-        let identity = Identity::of_pem(&made.cert.pem(), made.signing_key.serialize_der()).unwrap();
-        (
-            name.to_owned(),
-            Identity {
-                expires_ms: end_ms,
-                ..identity
-            },
-        )
+    fn acme_certificate(name: &str, expires_ms: u64) -> (String, Identity) {
+        let generated = rcgen::generate_simple_self_signed([name.to_owned()]).unwrap();
+        let identity = Identity::from_pem(&generated.cert.pem(), generated.signing_key.serialize_der()).unwrap();
+        (name.to_owned(), Identity { expires_ms, ..identity })
     }
 
     #[test]
     fn sni_selects_acme_certificate_and_falls_back_to_files_on_expiry() {
         let dir = tempfile::tempdir().unwrap();
         let files = CertificateFiles::named(dir.path(), "service");
-        let own = renew(&files);
+        let file_certificate = renew(&files);
         let certificate = ServiceCertificate::load(files, vec![Domain::new(NAME).unwrap()], true).unwrap();
-        let shown = |name| certificate.for_name(name).certified.cert[0].clone();
-        let leaf = |(_, identity): &(String, Identity)| identity.certified.cert[0].clone();
-        let (main, other) = (ordered(NAME, u64::MAX), ordered("autoconfig.a.org", 1));
-        certificate.set_ordered([main.clone(), other.clone()].into());
-        assert_eq!([Some(NAME), Some("strange.org"), None].map(shown), [&main; 3].map(leaf));
-        assert_eq!(shown(Some("autoconfig.a.org")), leaf(&other));
-        certificate.set_ordered([ordered(NAME, 1)].into());
-        assert_eq!(shown(Some(NAME)), own);
+        let served_for = |name| certificate.for_name(name).certified_key.cert[0].clone();
+        let leaf = |(_, identity): &(String, Identity)| identity.certified_key.cert[0].clone();
+        let (main, other) = (
+            acme_certificate(NAME, u64::MAX),
+            acme_certificate("autoconfig.a.org", 1),
+        );
+        certificate.set_acme_certificates([main.clone(), other.clone()].into());
+        assert_eq!(
+            [Some(NAME), Some("strange.org"), None].map(served_for),
+            [&main; 3].map(leaf)
+        );
+        assert_eq!(served_for(Some("autoconfig.a.org")), leaf(&other));
+        certificate.set_acme_certificates([acme_certificate(NAME, 1)].into());
+        assert_eq!(served_for(Some(NAME)), file_certificate);
     }
 }

@@ -28,25 +28,28 @@ impl NetworkSize {
 /// A network that contains a client. It is displayed as `192.0.2.0/26`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ClientNetwork {
-    first: IpAddr,
+    base_address: IpAddr,
     size: NetworkSize,
 }
 
 impl ClientNetwork {
     /// Returns the network of this size that contains `client`. An IPv4-mapped IPv6 address counts as IPv4.
-    pub fn of(client: IpAddr, size: NetworkSize) -> Self {
+    pub fn containing(client: IpAddr, size: NetworkSize) -> Self {
         let client = client.to_canonical();
         let bits = size.prefix_bits(client);
         let first = match client {
             IpAddr::V4(v4) => Ipv4Addr::from_bits(v4.to_bits() & (u32::MAX << (32 - bits))).into(),
             IpAddr::V6(v6) => Ipv6Addr::from_bits(v6.to_bits() & (u128::MAX << (128 - bits))).into(),
         };
-        Self { first, size }
+        Self {
+            base_address: first,
+            size,
+        }
     }
 
     /// Returns the three networks that contain `client`, the smallest first.
-    pub fn all_of(client: IpAddr) -> [Self; 3] {
-        [NetworkSize::Host, NetworkSize::Site, NetworkSize::Provider].map(|size| Self::of(client, size))
+    pub fn all_containing(client: IpAddr) -> [Self; 3] {
+        [NetworkSize::Host, NetworkSize::Site, NetworkSize::Provider].map(|size| Self::containing(client, size))
     }
 
     /// Whether this is the network of a host, a site or a provider.
@@ -57,7 +60,12 @@ impl ClientNetwork {
 
 impl fmt::Display for ClientNetwork {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{}/{}", self.first, self.size.prefix_bits(self.first))
+        write!(
+            formatter,
+            "{}/{}",
+            self.base_address,
+            self.size.prefix_bits(self.base_address)
+        )
     }
 }
 
@@ -67,7 +75,8 @@ mod tests {
 
     #[test]
     fn a_client_is_in_three_networks() {
-        let networks = |client: &str| ClientNetwork::all_of(client.parse().unwrap()).map(|one| one.to_string());
+        let networks =
+            |client: &str| ClientNetwork::all_containing(client.parse().unwrap()).map(|network| network.to_string());
         let v4 = ["198.51.100.77/32", "198.51.100.64/26", "198.51.96.0/21"];
         assert_eq!(networks("198.51.100.77"), v4);
         assert_eq!(networks("::ffff:198.51.100.77"), v4);

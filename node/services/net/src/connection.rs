@@ -125,11 +125,11 @@ impl Connection {
             .ok_or(io::ErrorKind::Unsupported)?;
         let stream = self.stream.take().ok_or(io::ErrorKind::NotConnected)?;
         let handshake = async {
-            let begun = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
+            let start_handshake = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
             // A completed handshake does not expose which certificate was served.
-            let certificate = tls.cert_resolver.resolve(begun.client_hello());
-            let stream = begun.into_stream(tls).await?;
-            let bindings = Bindings::of(stream.get_ref().1, certificate);
+            let certificate = tls.cert_resolver.resolve(start_handshake.client_hello());
+            let stream = start_handshake.into_stream(tls).await?;
+            let bindings = Bindings::from_session(stream.get_ref().1, certificate);
             io::Result::Ok((Box::new(stream), bindings))
         };
         // Boxed, so that the task does not hold the memory of the handshake for its whole lifetime.
@@ -152,10 +152,10 @@ impl Connection {
     /// When the connection is broken.
     pub async fn read(&mut self, buffer: &mut BytesMut, limit: usize) -> io::Result<usize> {
         buffer.reserve(limit.min(SOCKET_READ_BYTES));
-        let mut some = bytes::BufMut::limit(buffer, limit.min(SOCKET_READ_BYTES));
+        let mut limited_buffer = bytes::BufMut::limit(buffer, limit.min(SOCKET_READ_BYTES));
         let stream = self.stream.as_mut().ok_or(io::ErrorKind::NotConnected)?;
         let read = poll_fn(|context| {
-            let read = pin!(stream.read_buf(&mut some)).poll(context);
+            let read = pin!(stream.read_buf(&mut limited_buffer)).poll(context);
             if read.is_pending() && std::mem::take(&mut self.ack_pending) {
                 acknowledge_now(stream.socket());
             }
@@ -225,8 +225,11 @@ mod tests {
     async fn partial_command_gets_quick_ack_and_complete_one_does_not() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let mut client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
-        let (stream, from) = listener.accept().await.unwrap();
-        let (mut connection, mut input) = (Connection::plain(stream, Peer::Ip(from.ip()), None), BytesMut::new());
+        let (stream, peer_address) = listener.accept().await.unwrap();
+        let (mut connection, mut input) = (
+            Connection::plain(stream, Peer::Ip(peer_address.ip()), None),
+            BytesMut::new(),
+        );
         // Enable delayed ACKs, as the kernel does after a few commands and replies.
         tcp(&connection).set_quickack(false).unwrap();
         client.write_all(b"a").await.unwrap();

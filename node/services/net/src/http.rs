@@ -24,10 +24,10 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-use crate::limits::{ADMIN_CALL_WITHIN, ADMIN_HEAD_WITHIN};
+use crate::limits::{ADMIN_HEADER_TIMEOUT, ADMIN_REQUEST_TIMEOUT};
 
 /// The User-Agent of our requests. Web firewalls refuse requests without one.
-pub const PRODUCT: &str = concat!("holdfast/", env!("CARGO_PKG_VERSION"));
+pub const HTTP_USER_AGENT: &str = concat!("holdfast/", env!("CARGO_PKG_VERSION"));
 
 /// Serves the one request of a connection. Timeouts apply, whatever the client does.
 pub async fn serve<S>(stream: S, router: Router)
@@ -36,10 +36,10 @@ where
 {
     let connection = http1::Builder::new()
         .timer(TokioTimer::new())
-        .header_read_timeout(ADMIN_HEAD_WITHIN)
+        .header_read_timeout(ADMIN_HEADER_TIMEOUT)
         .keep_alive(false)
         .serve_connection(TokioIo::new(stream), TowerToHyperService::new(router));
-    match timeout(ADMIN_CALL_WITHIN, connection).await {
+    match timeout(ADMIN_REQUEST_TIMEOUT, connection).await {
         Ok(Ok(())) => {}
         Ok(Err(error)) => tracing::debug!(%error, "an HTTP connection failed"),
         Err(_) => tracing::debug!("an HTTP connection timed out"),
@@ -70,7 +70,7 @@ pub fn https_client<B: Body<Data: Send> + Send>(root: Option<&Path>) -> anyhow::
 /// Fetches the headers and body at `url` with [`https_client`]. Follows no redirect. The caller must apply a timeout.
 pub async fn download(url: &str, root: Option<PathBuf>, bytes_max: usize) -> anyhow::Result<(HeaderMap, Bytes)> {
     let client = spawn_blocking(move || https_client(root.as_deref())).await??;
-    let request = Request::get(url).header(USER_AGENT, PRODUCT);
+    let request = Request::get(url).header(USER_AGENT, HTTP_USER_AGENT);
     let response = client.request(request.body(Empty::<Bytes>::new())?).await;
     let (head, body) = response.context("send the request")?.into_parts();
     ensure!(
@@ -95,10 +95,10 @@ pub async fn post_form(
     let client = spawn_blocking(move || https_client(root.as_deref())).await??;
     let pairs = Vec::from_iter(
         form.iter()
-            .map(|(name, value)| format!("{name}={}", percent_encoded(value))),
+            .map(|(name, value)| format!("{name}={}", percent_encode(value))),
     );
     let request = Request::post(url)
-        .header(USER_AGENT, PRODUCT)
+        .header(USER_AGENT, HTTP_USER_AGENT)
         .header(ACCEPT, "application/json")
         .header(CONTENT_TYPE, "application/x-www-form-urlencoded");
     let response = client
@@ -112,7 +112,7 @@ pub async fn post_form(
     Ok((head.status, body.to_bytes()))
 }
 
-fn percent_encoded(text: &str) -> String {
+fn percent_encode(text: &str) -> String {
     let mut encoded = String::with_capacity(text.len());
     for byte in text.bytes() {
         match byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {

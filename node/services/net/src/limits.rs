@@ -3,31 +3,31 @@
 use std::time::Duration;
 
 /// Timeout for a client's handshake.
-pub const HANDSHAKE_WITHIN: Duration = Duration::from_secs(20);
+pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(20);
 /// Maximum size of a PROXY header, including the TLV fields after the addresses. Headers in practical use stay below a quarter of
 /// this, unless they carry client certificates.
 pub const PROXY_HEADER_BYTES_MAX: usize = 4 << 10;
 /// Timeout for the PROXY header. A load balancer sends it first, without waiting for the node.
-pub const PROXY_HEADER_WITHIN: Duration = Duration::from_secs(5);
+pub const PROXY_HEADER_TIMEOUT: Duration = Duration::from_secs(5);
 /// The listen backlog: connections that the kernel queues until they are accepted.
 pub const BACKLOG: u32 = 1_024;
 /// The delay after a failed accept, for example when file descriptors run out. Some descriptors may be closed in the meantime.
-pub const ACCEPT_PAUSE: Duration = Duration::from_millis(200);
+pub const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(200);
 /// The maximum number of bytes read from a socket in one call.
 pub const SOCKET_READ_BYTES: usize = 16 << 10;
 /// Timeout for a DNS query.
-pub const QUESTION_WITHIN: Duration = Duration::from_secs(10);
+pub const DNS_QUERY_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum concurrent DNS queries of a node. Each query needs up to four file descriptors for each resolver that it contacts.
-pub const QUESTIONS_MAX: usize = 1_024;
+pub const DNS_QUERIES_MAX: usize = 1_024;
 /// Maximum concurrent DNS queries that are not slow yet. A larger burst would overflow the socket of the resolver.
-pub const QUESTIONS_FRESH_MAX: usize = 128;
+pub const DNS_FRESH_QUERIES_MAX: usize = 128;
 /// After this time a query counts as slow and releases its permit, so that dead name servers do not delay working ones.
-pub const QUESTION_SLOW_AFTER: Duration = Duration::from_millis(250);
+pub const DNS_SLOW_QUERY_THRESHOLD: Duration = Duration::from_millis(250);
 /// The size at which a rate limit table is first swept for evictable clients. The number of remaining entries is bounded by the
 /// number of clients that a node admits within the refill time of one bucket.
-pub const CLIENTS_SWEPT_AT: usize = 1_024;
+pub const RATE_TABLE_SWEEP_THRESHOLD: usize = 1_024;
 /// Minimum interval between log lines about refusals for one network. Each line has the number of suppressed refusals.
-pub const REFUSALS_TOLD_EVERY: Duration = Duration::from_secs(60);
+pub const REFUSAL_LOG_INTERVAL: Duration = Duration::from_secs(60);
 /// Maximum number of networks logged within `REFUSAL_LOG_INTERVAL`. Refusals for other networks appear only in the metrics.
 pub const REFUSALS_NETWORKS_MAX: usize = 1_024;
 /// Maximum connections of one account from one address. A mail client that watches every folder opens one connection per folder.
@@ -36,25 +36,29 @@ pub const ACCOUNT_CONNECTIONS_PER_CLIENT_MAX: usize = 256;
 pub const ACCOUNT_CONNECTIONS_MAX: usize = 2_048;
 /// Maximum number of authenticated hosts (administrators or LMTP clients) that a node remembers. Unauthenticated clients never
 /// displace the connections of these hosts.
-pub const VOUCHED_HOSTS_MAX: usize = 32;
+pub const AUTHENTICATED_HOSTS_MAX: usize = 32;
 /// Maximum concurrent connections to the admin port. A new host must complete its first handshake before this many other
 /// connections arrive.
 pub const ADMIN_CONNECTIONS_MAX: usize = 1_024;
 /// Timeout for the request headers from an administrator's tool.
-pub const ADMIN_HEAD_WITHIN: Duration = Duration::from_secs(10);
+pub const ADMIN_HEADER_TIMEOUT: Duration = Duration::from_secs(10);
 /// Timeout for one admin API call. It allows for the longest check of an account.
-pub const ADMIN_CALL_WITHIN: Duration = Duration::from_secs(120);
+pub const ADMIN_REQUEST_TIMEOUT: Duration = Duration::from_secs(120);
 /// Maximum admin connections from one address. The limit leaves slots for other addresses.
 pub const ADMIN_CONNECTIONS_PER_CLIENT_MAX: usize = 16;
 
-const _: () = assert!(VOUCHED_HOSTS_MAX * ADMIN_CONNECTIONS_PER_CLIENT_MAX < ADMIN_CONNECTIONS_MAX);
+const _: () = assert!(AUTHENTICATED_HOSTS_MAX * ADMIN_CONNECTIONS_PER_CLIENT_MAX < ADMIN_CONNECTIONS_MAX);
 // The largest address block that precedes the TLV fields is a pair of unix addresses.
 const _: () = assert!(PROXY_HEADER_BYTES_MAX > 16 + 216 && PROXY_HEADER_BYTES_MAX <= 16 + u16::MAX as usize);
-const _: () = assert!(PROXY_HEADER_WITHIN.as_secs() <= node_base::limits::SESSIONS_END_WITHIN.as_secs());
+const _: () = assert!(PROXY_HEADER_TIMEOUT.as_secs() <= node_base::limits::SESSION_SHUTDOWN_TIMEOUT.as_secs());
 
 mail_model::limits_table!("node":
-    HANDSHAKE_WITHIN, PROXY_HEADER_BYTES_MAX, PROXY_HEADER_WITHIN, BACKLOG, ACCEPT_PAUSE, SOCKET_READ_BYTES, QUESTION_WITHIN,
-    QUESTIONS_MAX, QUESTIONS_FRESH_MAX, QUESTION_SLOW_AFTER, CLIENTS_SWEPT_AT, REFUSALS_TOLD_EVERY,
-    REFUSALS_NETWORKS_MAX, ACCOUNT_CONNECTIONS_PER_CLIENT_MAX, ACCOUNT_CONNECTIONS_MAX, VOUCHED_HOSTS_MAX,
-    ADMIN_CONNECTIONS_MAX, ADMIN_HEAD_WITHIN, ADMIN_CALL_WITHIN, ADMIN_CONNECTIONS_PER_CLIENT_MAX,
+    HANDSHAKE_TIMEOUT as "HANDSHAKE_WITHIN", PROXY_HEADER_BYTES_MAX, PROXY_HEADER_TIMEOUT as "PROXY_HEADER_WITHIN",
+    BACKLOG, ACCEPT_RETRY_DELAY as "ACCEPT_PAUSE", SOCKET_READ_BYTES, DNS_QUERY_TIMEOUT as "QUESTION_WITHIN",
+    DNS_QUERIES_MAX as "QUESTIONS_MAX", DNS_FRESH_QUERIES_MAX as "QUESTIONS_FRESH_MAX",
+    DNS_SLOW_QUERY_THRESHOLD as "QUESTION_SLOW_AFTER", RATE_TABLE_SWEEP_THRESHOLD as "CLIENTS_SWEPT_AT",
+    REFUSAL_LOG_INTERVAL as "REFUSALS_TOLD_EVERY", REFUSALS_NETWORKS_MAX, ACCOUNT_CONNECTIONS_PER_CLIENT_MAX,
+    ACCOUNT_CONNECTIONS_MAX, AUTHENTICATED_HOSTS_MAX as "VOUCHED_HOSTS_MAX", ADMIN_CONNECTIONS_MAX,
+    ADMIN_HEADER_TIMEOUT as "ADMIN_HEAD_WITHIN", ADMIN_REQUEST_TIMEOUT as "ADMIN_CALL_WITHIN",
+    ADMIN_CONNECTIONS_PER_CLIENT_MAX,
 );

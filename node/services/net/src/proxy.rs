@@ -13,24 +13,24 @@ use proxy_header::{ParseConfig, Protocol, ProxyHeader};
 use tokio::io::{AsyncRead, AsyncReadExt};
 use tokio::time::timeout;
 
-use crate::limits::{PROXY_HEADER_BYTES_MAX, PROXY_HEADER_WITHIN};
+use crate::limits::{PROXY_HEADER_BYTES_MAX, PROXY_HEADER_TIMEOUT};
 
 /// The signature of version 2. Neither a mail protocol nor TLS starts like this.
 const SIGNATURE: &[u8; 12] = b"\r\n\r\n\0\r\nQUIT\n";
 /// The size of the fixed part: the signature, one byte for version and command, one for family and transport, and two for the
 /// length of the remainder.
-const HEAD_BYTES: usize = SIGNATURE.len() + 4;
+const FIXED_HEADER_BYTES: usize = SIGNATURE.len() + 4;
 /// The prefix of a version 1 header.
 const VERSION_1_PREFIX: &[u8] = b"PROXY ";
 /// The version 2 LOCAL command: the load balancer's own connection, such as a health check.
-const LOCAL: u8 = 0x20;
+const LOCAL_COMMAND: u8 = 0x20;
 
 /// Why a connection from a load balancer is rejected.
 #[derive(Debug, thiserror::Error)]
 pub enum ProxyError {
     /// The connection closed before its first byte, as port checks without a header do.
     #[error("the connection ended without a header")]
-    Nothing,
+    ClosedWithoutHeader,
     /// The balancer sent the text header of version 1, which is not supported.
     #[error("the PROXY header is of version 1; have the balancer send version 2")]
     Version1,
@@ -38,8 +38,8 @@ pub enum ProxyError {
     #[error("there is no PROXY header of version 2; have the balancer send it, or take it out of service.proxy_from")]
     Missing,
     /// The header did not arrive within `PROXY_HEADER_TIMEOUT`.
-    #[error("no PROXY header came within {} s", PROXY_HEADER_WITHIN.as_secs())]
-    TooSlow,
+    #[error("no PROXY header came within {} s", PROXY_HEADER_TIMEOUT.as_secs())]
+    TimedOut,
     /// The header has this many bytes, more than `PROXY_HEADER_BYTES_MAX`.
     #[error("the PROXY header has {0} bytes, at most {PROXY_HEADER_BYTES_MAX} are taken")]
     TooLong(usize),
@@ -48,7 +48,7 @@ pub enum ProxyError {
     Malformed,
     /// The source address in the header is unspecified or multicast.
     #[error("the PROXY header is for {0}, which is no address of a client")]
-    NoClient(IpAddr),
+    InvalidClientAddress(IpAddr),
     /// Reading from the connection failed.
     #[error(transparent)]
     Io(#[from] io::Error),
@@ -61,45 +61,48 @@ pub async fn read_client_address<S>(stream: &mut S, balancer: IpAddr) -> Result<
 where
     S: AsyncRead + Unpin,
 {
-    let header = timeout(PROXY_HEADER_WITHIN, read(stream)).await;
-    let client = source(&header.map_err(|_| ProxyError::TooSlow)??)?;
+    let header = timeout(PROXY_HEADER_TIMEOUT, read_header(stream)).await;
+    let client = source_address(&header.map_err(|_| ProxyError::TimedOut)??)?;
     Ok(client.filter(|client| !client.is_loopback()).unwrap_or(balancer))
 }
 
 /// Reads exactly the header.
-async fn read<S: AsyncRead + Unpin>(stream: &mut S) -> Result<Vec<u8>, ProxyError> {
-    let mut header = vec![0; HEAD_BYTES];
+async fn read_header<S: AsyncRead + Unpin>(stream: &mut S) -> Result<Vec<u8>, ProxyError> {
+    let mut header = vec![0; FIXED_HEADER_BYTES];
     let mut len = 0;
-    while len < HEAD_BYTES {
-        let more = match stream.read(&mut header[len..]).await? {
-            0 if len == 0 => return Err(ProxyError::Nothing),
+    while len < FIXED_HEADER_BYTES {
+        let bytes_read = match stream.read(&mut header[len..]).await? {
+            0 if len == 0 => return Err(ProxyError::ClosedWithoutHeader),
             0 => return Err(io::Error::from(io::ErrorKind::UnexpectedEof).into()),
-            more => more,
+            bytes_read => bytes_read,
         };
-        len += more;
-        let (seen, wanted) = (&header[..len.min(SIGNATURE.len())], &SIGNATURE[..]);
-        if !wanted.starts_with(seen) {
-            let is_text = VERSION_1_PREFIX.starts_with(&header[..len.min(VERSION_1_PREFIX.len())]);
-            return Err(if is_text {
+        len += bytes_read;
+        let (received, expected) = (&header[..len.min(SIGNATURE.len())], &SIGNATURE[..]);
+        if !expected.starts_with(received) {
+            let is_version_1 = VERSION_1_PREFIX.starts_with(&header[..len.min(VERSION_1_PREFIX.len())]);
+            return Err(if is_version_1 {
                 ProxyError::Version1
             } else {
                 ProxyError::Missing
             });
         }
     }
-    let rest = usize::from(u16::from_be_bytes([header[HEAD_BYTES - 2], header[HEAD_BYTES - 1]]));
-    if HEAD_BYTES + rest > PROXY_HEADER_BYTES_MAX {
-        return Err(ProxyError::TooLong(HEAD_BYTES + rest));
+    let payload_len = usize::from(u16::from_be_bytes([
+        header[FIXED_HEADER_BYTES - 2],
+        header[FIXED_HEADER_BYTES - 1],
+    ]));
+    if FIXED_HEADER_BYTES + payload_len > PROXY_HEADER_BYTES_MAX {
+        return Err(ProxyError::TooLong(FIXED_HEADER_BYTES + payload_len));
     }
-    header.resize(HEAD_BYTES + rest, 0);
-    stream.read_exact(&mut header[HEAD_BYTES..]).await?;
+    header.resize(FIXED_HEADER_BYTES + payload_len, 0);
+    stream.read_exact(&mut header[FIXED_HEADER_BYTES..]).await?;
     Ok(header)
 }
 
 /// Returns the source address of a header; `None` for a LOCAL header or one without an address.
-fn source(header: &[u8]) -> Result<Option<IpAddr>, ProxyError> {
+fn source_address(header: &[u8]) -> Result<Option<IpAddr>, ProxyError> {
     // The rest of a LOCAL header is ignored, even if it is malformed.
-    if header.get(SIGNATURE.len()) == Some(&LOCAL) {
+    if header.get(SIGNATURE.len()) == Some(&LOCAL_COMMAND) {
         return Ok(None);
     }
     let config = ParseConfig {
@@ -116,7 +119,7 @@ fn source(header: &[u8]) -> Result<Option<IpAddr>, ProxyError> {
     }
     let client = addresses.source.ip().to_canonical();
     if client.is_unspecified() || client.is_multicast() {
-        return Err(ProxyError::NoClient(client));
+        return Err(ProxyError::InvalidClientAddress(client));
     }
     Ok(Some(client))
 }
@@ -138,12 +141,12 @@ mod tests {
     /// A header as a load balancer writes it, with TLV fields after the addresses.
     fn header_for(client: &str, tlvs: &[Tlv<'_>]) -> Vec<u8> {
         let addresses = ProxiedAddress::stream((address(client), 50_000).into(), {
-            let own = if address(client).is_ipv4() {
+            let destination = if address(client).is_ipv4() {
                 "192.0.2.9"
             } else {
                 "2001:db8::9"
             };
-            (address(own), 993).into()
+            (address(destination), 993).into()
         });
         let mut bytes = Vec::new();
         let header = ProxyHeader::with_tlvs(Some(addresses), tlvs.iter().cloned());
@@ -152,20 +155,20 @@ mod tests {
     }
 
     /// Builds a header from the signature, `command`, `family`, the length of `payload`, and `payload`.
-    fn raw(command: u8, family: u8, rest: &[u8]) -> Vec<u8> {
-        let len = u16::try_from(rest.len()).unwrap().to_be_bytes();
-        [&SIGNATURE[..], &[command, family], &len, rest].concat()
+    fn raw_header(command: u8, family: u8, payload: &[u8]) -> Vec<u8> {
+        let len = u16::try_from(payload.len()).unwrap().to_be_bytes();
+        [&SIGNATURE[..], &[command, family], &len, payload].concat()
     }
 
     /// Returns the result of parsing `bytes`, and the bytes left unread after the header.
     async fn parse(bytes: &[u8]) -> (Result<IpAddr, ProxyError>, Vec<u8>) {
-        let (mut here, mut there) = tokio::io::duplex(1 << 20);
-        there.write_all(bytes).await.unwrap();
-        drop(there);
-        let found = read_client_address(&mut here, address(BALANCER)).await;
-        let mut rest = Vec::new();
-        here.read_to_end(&mut rest).await.unwrap();
-        (found, rest)
+        let (mut node_side, mut balancer_side) = tokio::io::duplex(1 << 20);
+        balancer_side.write_all(bytes).await.unwrap();
+        drop(balancer_side);
+        let result = read_client_address(&mut node_side, address(BALANCER)).await;
+        let mut unread = Vec::new();
+        node_side.read_to_end(&mut unread).await.unwrap();
+        (result, unread)
     }
 
     async fn parsed_client(bytes: &[u8]) -> IpAddr {
@@ -185,9 +188,9 @@ mod tests {
         for client in ["198.51.100.7", "2001:db8:7::1"] {
             for fields in [&fields[..0], &fields] {
                 let bytes = [header_for(client, fields), b"EHLO a\r\n".to_vec()].concat();
-                let (found, rest) = parse(&bytes).await;
-                assert_eq!(found.unwrap(), address(client));
-                assert_eq!(rest, b"EHLO a\r\n");
+                let (result, unread) = parse(&bytes).await;
+                assert_eq!(result.unwrap(), address(client));
+                assert_eq!(unread, b"EHLO a\r\n");
             }
         }
         assert_eq!(
@@ -199,13 +202,13 @@ mod tests {
     #[tokio::test]
     async fn local_or_addressless_header_yields_the_balancer_address() {
         for header in [
-            raw(LOCAL, 0x00, b""),
-            raw(LOCAL, 0x11, &[198, 51, 100, 7, 192, 0, 2, 9, 0, 1, 0, 2]),
-            raw(LOCAL, 0xff, b"whatever"),
-            raw(0x21, 0x00, b""),
-            raw(0x21, 0x00, &[9; 40]),
+            raw_header(LOCAL_COMMAND, 0x00, b""),
+            raw_header(LOCAL_COMMAND, 0x11, &[198, 51, 100, 7, 192, 0, 2, 9, 0, 1, 0, 2]),
+            raw_header(LOCAL_COMMAND, 0xff, b"whatever"),
+            raw_header(0x21, 0x00, b""),
+            raw_header(0x21, 0x00, &[9; 40]),
             // A unix socket of the balancer's machine.
-            raw(0x21, 0x31, &[0; 216]),
+            raw_header(0x21, 0x31, &[0; 216]),
         ] {
             assert_eq!(parsed_client(&header).await, address(BALANCER), "{header:02x?}");
         }
@@ -225,44 +228,48 @@ mod tests {
         assert!(refusal(b"PROXY UNKNOWN\r\n").await.contains("version 1"));
         // The peer sends nothing more and waits, so one wrong byte must be enough.
         for start in [&b"\x16\x03\x01"[..], b"E", b"\r\n\r\nEHLO"] {
-            let (mut here, mut there) = tokio::io::duplex(64);
-            there.write_all(start).await.unwrap();
-            let error = read_client_address(&mut here, address(BALANCER)).await.unwrap_err();
+            let (mut node_side, mut balancer_side) = tokio::io::duplex(64);
+            balancer_side.write_all(start).await.unwrap();
+            let error = read_client_address(&mut node_side, address(BALANCER))
+                .await
+                .unwrap_err();
             assert!(matches!(error, ProxyError::Missing), "{error}");
         }
     }
 
     #[tokio::test]
     async fn malformed_header_is_rejected() {
-        for (header, wanted) in [
-            (raw(0x11, 0x11, &[0; 12]), "malformed"),
-            (raw(0x22, 0x11, &[0; 12]), "malformed"),
-            (raw(0x21, 0x41, &[0; 12]), "malformed"),
-            (raw(0x21, 0x11, &[0; 11]), "malformed"),
-            (raw(0x21, 0x21, &[0; 12]), "malformed"),
-            (raw(0x21, 0x31, &[0; 12]), "malformed"),
+        for (header, expected) in [
+            (raw_header(0x11, 0x11, &[0; 12]), "malformed"),
+            (raw_header(0x22, 0x11, &[0; 12]), "malformed"),
+            (raw_header(0x21, 0x41, &[0; 12]), "malformed"),
+            (raw_header(0x21, 0x11, &[0; 11]), "malformed"),
+            (raw_header(0x21, 0x21, &[0; 12]), "malformed"),
+            (raw_header(0x21, 0x31, &[0; 12]), "malformed"),
             // The header claims UDP on a TCP port.
-            (raw(0x21, 0x12, &[1; 12]), "malformed"),
+            (raw_header(0x21, 0x12, &[1; 12]), "malformed"),
             (header_for("0.0.0.0", &[]), "no address of a client"),
             (header_for("224.0.0.1", &[]), "no address of a client"),
-            (raw(0x21, 0x11, &vec![0; PROXY_HEADER_BYTES_MAX]), "at most"),
+            (raw_header(0x21, 0x11, &vec![0; PROXY_HEADER_BYTES_MAX]), "at most"),
         ] {
             let text = refusal(&header).await;
-            assert!(text.contains(wanted), "{text} for {header:02x?}");
+            assert!(text.contains(expected), "{text} for {header:02x?}");
         }
-        assert!(matches!(parse(b"").await.0, Err(ProxyError::Nothing)));
-        let cut = &header_for("198.51.100.7", &[])[..20];
-        assert!(matches!(parse(cut).await.0, Err(ProxyError::Io(_))));
-        let most = raw(0x21, 0x00, &vec![0; PROXY_HEADER_BYTES_MAX - HEAD_BYTES]);
-        assert_eq!(parsed_client(&most).await, address(BALANCER));
+        assert!(matches!(parse(b"").await.0, Err(ProxyError::ClosedWithoutHeader)));
+        let truncated = &header_for("198.51.100.7", &[])[..20];
+        assert!(matches!(parse(truncated).await.0, Err(ProxyError::Io(_))));
+        let largest = raw_header(0x21, 0x00, &vec![0; PROXY_HEADER_BYTES_MAX - FIXED_HEADER_BYTES]);
+        assert_eq!(parsed_client(&largest).await, address(BALANCER));
     }
 
     #[tokio::test(start_paused = true)]
     async fn slow_header_times_out() {
-        let (mut here, mut there) = tokio::io::duplex(64);
-        there.write_all(&SIGNATURE[..5]).await.unwrap();
-        let error = read_client_address(&mut here, address(BALANCER)).await.unwrap_err();
-        assert!(matches!(error, ProxyError::TooSlow), "{error}");
+        let (mut node_side, mut balancer_side) = tokio::io::duplex(64);
+        balancer_side.write_all(&SIGNATURE[..5]).await.unwrap();
+        let error = read_client_address(&mut node_side, address(BALANCER))
+            .await
+            .unwrap_err();
+        assert!(matches!(error, ProxyError::TimedOut), "{error}");
     }
 
     proptest! {
@@ -273,11 +280,11 @@ mod tests {
             rest in proptest::collection::vec(any::<u8>(), 0..300),
         ) {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().unwrap();
-            let bytes = [raw(command, family, &rest), b"behind".to_vec()].concat();
+            let bytes = [raw_header(command, family, &rest), b"behind".to_vec()].concat();
             let (found, left) = runtime.block_on(parse(&bytes));
             match found {
                 Ok(client) => prop_assert!(!client.is_loopback() && !client.is_unspecified()),
-                Err(error) => prop_assert!(!matches!(error, ProxyError::Io(_) | ProxyError::TooSlow), "{}", error),
+                Err(error) => prop_assert!(!matches!(error, ProxyError::Io(_) | ProxyError::TimedOut), "{}", error),
             }
             prop_assert_eq!(&left[..], b"behind");
         }

@@ -12,14 +12,14 @@ use tokio::time::Instant;
 
 use crate::budget::ReachedLimit;
 use crate::client_network::{ClientNetwork, NetworkSize};
-use crate::limits::{REFUSALS_NETWORKS_MAX, REFUSALS_TOLD_EVERY};
+use crate::limits::{REFUSAL_LOG_INTERVAL, REFUSALS_NETWORKS_MAX};
 
 /// Administrators search their logs for these lines, so the target must not change.
 const TARGET: &str = "node::refusals";
 
 /// What was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Refused {
+pub enum RefusalKind {
     /// A new connection that was not admitted.
     Connection,
     /// A request of a client that has reached this limit.
@@ -39,36 +39,39 @@ struct LastLogged {
 /// Tracks when each kind of refusal was last logged for each network.
 #[derive(Default)]
 pub struct Refusals {
-    last_logged: Mutex<HashMap<(Refused, ClientNetwork), LastLogged>>,
+    last_logged: Mutex<HashMap<(RefusalKind, ClientNetwork), LastLogged>>,
 }
 
 impl Refusals {
     /// Counts a reached limit in the metrics, and logs it unless the line is suppressed.
     pub fn report(&self, limit: ReachedLimit, client: IpAddr) {
         metrics::counter!("holdfast_limit_reached_total", "limit" => limit.as_str()).increment(1);
-        if let Some(untold) = self.count(Refused::Limit(limit), client) {
+        if let Some(untold) = self.count(RefusalKind::Limit(limit), client) {
             tracing::warn!(target: TARGET, %client, limit = limit.as_str(), untold, "limit reached");
         }
     }
 
     /// Counts a refusal. If the refusal should be logged, returns the number of refusals suppressed since the last log line.
-    pub fn count(&self, refused: Refused, client: IpAddr) -> Option<u64> {
-        let (key, now) = ((refused, ClientNetwork::of(client, NetworkSize::Host)), Instant::now());
-        let is_recent = |entry: &LastLogged| now.saturating_duration_since(entry.at) < REFUSALS_TOLD_EVERY;
-        let mut all = self.last_logged.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(entry) = all.get_mut(&key).filter(|entry| is_recent(entry)) {
+    pub fn count(&self, kind: RefusalKind, client: IpAddr) -> Option<u64> {
+        let (key, now) = (
+            (kind, ClientNetwork::containing(client, NetworkSize::Host)),
+            Instant::now(),
+        );
+        let is_recent = |entry: &LastLogged| now.saturating_duration_since(entry.at) < REFUSAL_LOG_INTERVAL;
+        let mut entries = self.last_logged.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(entry) = entries.get_mut(&key).filter(|entry| is_recent(entry)) {
             entry.suppressed += 1;
             return None;
         }
-        let untold = all.remove(&key).map_or(0, |entry| entry.suppressed);
-        if all.len() >= REFUSALS_NETWORKS_MAX {
-            all.retain(|_, entry| is_recent(entry));
+        let suppressed = entries.remove(&key).map_or(0, |entry| entry.suppressed);
+        if entries.len() >= REFUSALS_NETWORKS_MAX {
+            entries.retain(|_, entry| is_recent(entry));
         }
-        if all.len() >= REFUSALS_NETWORKS_MAX {
+        if entries.len() >= REFUSALS_NETWORKS_MAX {
             return None;
         }
-        all.insert(key, LastLogged { at: now, suppressed: 0 });
-        Some(untold)
+        entries.insert(key, LastLogged { at: now, suppressed: 0 });
+        Some(suppressed)
     }
 }
 
@@ -79,12 +82,15 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn refusals_are_logged_once_a_minute_with_suppressed_count() {
         let (refusals, client) = (Refusals::default(), IpAddr::from([192, 0, 2, 1]));
-        let counted = [(); 3].map(|()| refusals.count(Refused::LogIn, client));
+        let counted = [(); 3].map(|()| refusals.count(RefusalKind::LogIn, client));
         assert_eq!(counted, [Some(0), None, None]);
-        assert_eq!(refusals.count(Refused::Connection, client), Some(0));
-        assert_eq!(refusals.count(Refused::LogIn, IpAddr::from([192, 0, 2, 2])), Some(0));
-        tokio::time::advance(REFUSALS_TOLD_EVERY).await;
-        assert_eq!(refusals.count(Refused::LogIn, client), Some(2));
+        assert_eq!(refusals.count(RefusalKind::Connection, client), Some(0));
+        assert_eq!(
+            refusals.count(RefusalKind::LogIn, IpAddr::from([192, 0, 2, 2])),
+            Some(0)
+        );
+        tokio::time::advance(REFUSAL_LOG_INTERVAL).await;
+        assert_eq!(refusals.count(RefusalKind::LogIn, client), Some(2));
     }
 
     #[tokio::test(start_paused = true)]
@@ -93,9 +99,12 @@ mod tests {
         let crowd = (0_u32..)
             .take(REFUSALS_NETWORKS_MAX + 1)
             .map(|bits| IpAddr::from(bits.to_be_bytes()));
-        let told = crowd.filter(|client| refusals.count(Refused::LogIn, *client).is_some());
-        assert_eq!(told.count(), REFUSALS_NETWORKS_MAX);
-        tokio::time::advance(REFUSALS_TOLD_EVERY).await;
-        assert_eq!(refusals.count(Refused::LogIn, IpAddr::from([192, 0, 2, 1])), Some(0));
+        let logged = crowd.filter(|client| refusals.count(RefusalKind::LogIn, *client).is_some());
+        assert_eq!(logged.count(), REFUSALS_NETWORKS_MAX);
+        tokio::time::advance(REFUSAL_LOG_INTERVAL).await;
+        assert_eq!(
+            refusals.count(RefusalKind::LogIn, IpAddr::from([192, 0, 2, 1])),
+            Some(0)
+        );
     }
 }

@@ -18,14 +18,14 @@ use hickory_resolver::{Hosts, system_conf};
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
-use crate::limits::{QUESTION_SLOW_AFTER, QUESTION_WITHIN, QUESTIONS_FRESH_MAX, QUESTIONS_MAX};
+use crate::limits::{DNS_FRESH_QUERIES_MAX, DNS_QUERIES_MAX, DNS_QUERY_TIMEOUT, DNS_SLOW_QUERY_THRESHOLD};
 
 /// A DNS stub resolver. Cheap to clone.
 #[derive(Clone)]
 pub struct Resolver(Arc<Inner>);
 
 struct Inner {
-    servers: Client,
+    client: Client,
     is_recursive: bool,
     /// Whether the AD bit of the servers is trusted.
     trusts_ad_bit: bool,
@@ -40,7 +40,7 @@ pub struct Answer {
     /// The records of that type, after following any CNAME. May be empty.
     pub records: Vec<RData>,
     /// The name to which CNAME records lead, in the form that [`name_to_string`] returns.
-    pub alias_of: Option<String>,
+    pub canonical_name: Option<String>,
     /// False for NXDOMAIN.
     pub name_exists: bool,
     /// Whether DNSSEC authenticates the records and the aliases. False if there are neither.
@@ -75,10 +75,10 @@ pub enum LookupError {
 impl Resolver {
     /// Creates a resolver that queries `configured_servers`, or the system's resolvers if that list is empty. Blocks while it
     /// reads the system's files.
-    pub fn new(named: &[SocketAddr]) -> Self {
+    pub fn new(configured_servers: &[SocketAddr]) -> Self {
         let hosts_file = Hosts::from_system().unwrap_or_default();
-        if !named.is_empty() {
-            return Self::of(named, true, true, hosts_file);
+        if !configured_servers.is_empty() {
+            return Self::with_servers(configured_servers, true, true, hosts_file);
         }
         let addresses = match system_conf::read_system_conf() {
             Ok((config, _)) => Vec::from_iter(config.name_servers.iter().map(|server| server.ip)),
@@ -86,9 +86,9 @@ impl Resolver {
             Err(_) => vec![Ipv4Addr::LOCALHOST.into()],
         };
         let is_local = addresses.iter().all(IpAddr::is_loopback);
-        let at_port = |address| SocketAddr::new(address, Listener::Dns.standard_port());
-        Self::of(
-            &Vec::from_iter(addresses.into_iter().map(at_port)),
+        let with_dns_port = |address| SocketAddr::new(address, Listener::Dns.standard_port());
+        Self::with_servers(
+            &Vec::from_iter(addresses.into_iter().map(with_dns_port)),
             true,
             is_local,
             hosts_file,
@@ -97,35 +97,35 @@ impl Resolver {
 
     /// Creates a resolver that queries one name server, without recursion.
     pub fn authoritative(server: SocketAddr) -> Self {
-        Self::of(&[server], false, false, Hosts::default())
+        Self::with_servers(&[server], false, false, Hosts::default())
     }
 
-    fn of(servers: &[SocketAddr], is_recursive: bool, trusts_ad_bit: bool, hosts_file: Hosts) -> Self {
+    fn with_servers(servers: &[SocketAddr], is_recursive: bool, trusts_ad_bit: bool, hosts_file: Hosts) -> Self {
         let servers = Client::new(Config {
             servers: servers.to_vec(),
             transport: Transport::Any,
             is_recursive,
             wants_authentic_data: trusts_ad_bit,
-            timeout: QUESTION_WITHIN,
+            timeout: DNS_QUERY_TIMEOUT,
         });
         Self(Arc::new(Inner {
-            servers,
+            client: servers,
             is_recursive,
             trusts_ad_bit,
             hosts_file,
-            query_permits: Semaphore::new(QUESTIONS_MAX),
-            fresh_query_permits: Semaphore::new(QUESTIONS_FRESH_MAX),
+            query_permits: Semaphore::new(DNS_QUERIES_MAX),
+            fresh_query_permits: Semaphore::new(DNS_FRESH_QUERIES_MAX),
         }))
     }
 
     /// Looks up the records of `name`, which is absolute with or without its final dot. Cancel safe.
     ///
     /// # Errors
-    /// When no server answers within [`QUESTION_WITHIN`], or all report a failure.
+    /// When no server answers within [`DNS_QUERY_TIMEOUT`], or all report a failure.
     pub async fn lookup(&self, name: &str, kind: RecordType) -> Result<Answer, LookupError> {
         // The name is invalid, for example because a prefix made it too long.
         let Some(query) = query(name, kind) else {
-            return Ok(Answer::none(false, None));
+            return Ok(Answer::empty(false, None));
         };
         let mut response = self.exchange(&query, false).await;
         if self.0.is_recursive && is_server_failure(&response) && self.succeeds_unchecked(&query).await {
@@ -148,14 +148,14 @@ impl Resolver {
     }
 
     /// Returns the addresses that the machine's hosts file lists for `name`.
-    pub fn in_hosts_file(&self, name: &str) -> Vec<IpAddr> {
+    pub fn lookup_hosts_file(&self, name: &str) -> Vec<IpAddr> {
         let queries = [RecordType::A, RecordType::AAAA].map(|kind| query(name, kind));
-        let found = queries
+        let lookups = queries
             .iter()
             .flatten()
             .filter_map(|query| self.0.hosts_file.lookup_static_host(query));
-        found
-            .flat_map(|found| Vec::from_iter(found.answers().iter().filter_map(|record| record.data.ip_addr())))
+        lookups
+            .flat_map(|lookups| Vec::from_iter(lookups.answers().iter().filter_map(|record| record.data.ip_addr())))
             .collect()
     }
 
@@ -166,22 +166,22 @@ impl Resolver {
     }
 
     async fn exchange(&self, query: &Query, is_unchecked: bool) -> Result<DnsResponse, Failure> {
-        let _open = self.0.query_permits.acquire().await;
-        let fresh = self.0.fresh_query_permits.acquire().await;
-        let mut response = pin!(self.0.servers.query(query, is_unchecked));
-        if let Ok(response) = timeout(QUESTION_SLOW_AFTER, &mut response).await {
+        let _query_permit = self.0.query_permits.acquire().await;
+        let fresh_permit = self.0.fresh_query_permits.acquire().await;
+        let mut response = pin!(self.0.client.query(query, is_unchecked));
+        if let Ok(response) = timeout(DNS_SLOW_QUERY_THRESHOLD, &mut response).await {
             return response;
         }
-        drop(fresh);
+        drop(fresh_permit);
         response.await
     }
 
     fn answer(&self, query: &Query, response: &DnsResponse) -> Answer {
         let name_exists = response.response_code == ResponseCode::NoError;
         if response.answers.is_empty() {
-            return Answer::none(name_exists, response.negative_ttl());
+            return Answer::empty(name_exists, response.negative_ttl());
         }
-        let of = |owner: Name| response.answers.iter().filter(move |record| record.name == owner);
+        let records_of = |owner: Name| response.answers.iter().filter(move |record| record.name == owner);
         let mut owner = query.name().clone();
         // A CNAME chain has no more links than the answer has records. This bound terminates a CNAME loop.
         for _ in response
@@ -189,18 +189,18 @@ impl Resolver {
             .iter()
             .filter(|_| query.query_type() != RecordType::CNAME)
         {
-            let next = of(owner.clone()).find_map(|record| match &record.data {
+            let next = records_of(owner.clone()).find_map(|record| match &record.data {
                 RData::CNAME(alias) => Some(alias.0.clone()),
                 _ => None,
             });
             let Some(next) = next else { break };
             owner = next;
         }
-        let records = of(owner.clone()).filter(|record| record.record_type() == query.query_type());
+        let records = records_of(owner.clone()).filter(|record| record.record_type() == query.query_type());
         let ttls = response.answers.iter().map(|record| record.ttl);
         Answer {
             records: records.map(|record| record.data.clone()).collect(),
-            alias_of: (owner != *query.name()).then(|| text_of(&owner)),
+            canonical_name: (owner != *query.name()).then(|| name_to_string(&owner)),
             name_exists,
             is_secure: self.0.trusts_ad_bit && response.authentic_data,
             ttl: Duration::from_secs(ttls.chain(response.negative_ttl()).min().unwrap_or(0).into()),
@@ -209,10 +209,10 @@ impl Resolver {
 }
 
 impl Answer {
-    fn none(name_exists: bool, ttl_s: Option<u32>) -> Self {
+    fn empty(name_exists: bool, ttl_s: Option<u32>) -> Self {
         Self {
             records: Vec::new(),
-            alias_of: None,
+            canonical_name: None,
             name_exists,
             is_secure: false,
             ttl: Duration::from_secs(ttl_s.unwrap_or(0).into()),
@@ -234,7 +234,7 @@ impl Answer {
 }
 
 /// Formats a name in lower case, without its final dot. The root name yields an empty string.
-pub fn text_of(name: &Name) -> String {
+pub fn name_to_string(name: &Name) -> String {
     name.to_lowercase().to_ascii().trim_end_matches('.').to_owned()
 }
 

@@ -94,8 +94,8 @@ fn bind(path: &Path, group: Option<&str>) -> io::Result<BoundUnix> {
 
 fn group_id(name: &str) -> io::Result<u32> {
     let group = Group::from_name(name)?;
-    let none = || io::Error::other(format!("the system has no group {name}"));
-    Ok(group.ok_or_else(none)?.gid.as_raw())
+    let no_such_group = || io::Error::other(format!("the system has no group {name}"));
+    Ok(group.ok_or_else(no_such_group)?.gid.as_raw())
 }
 
 /// Removes the stale socket of a killed node.
@@ -123,8 +123,8 @@ fn identity(metadata: &Metadata) -> (u64, u64) {
 
 impl Drop for SocketFile {
     fn drop(&mut self) {
-        let is_ours = fs::symlink_metadata(&self.path).is_ok_and(|there| identity(&there) == self.identity);
-        if is_ours && let Err(error) = fs::remove_file(&self.path) {
+        let is_same_file = fs::symlink_metadata(&self.path).is_ok_and(|metadata| identity(&metadata) == self.identity);
+        if is_same_file && let Err(error) = fs::remove_file(&self.path) {
             tracing::warn!(path = %self.path.display(), %error, "failed to remove the lmtp socket");
         }
     }

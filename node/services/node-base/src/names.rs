@@ -58,7 +58,7 @@ impl Names {
 
     /// Returns the cluster-wide name of a shelf, as `node/shelf`.
     pub fn qualified_shelf(&self, id: ShelfId) -> String {
-        let found = self.read().shelves.get(&id).cloned();
-        found.map_or_else(|| id.to_string(), |(node, name)| format!("{}/{name}", self.node(node)))
+        let entry = self.read().shelves.get(&id).cloned();
+        entry.map_or_else(|| id.to_string(), |(node, name)| format!("{}/{name}", self.node(node)))
     }
 }

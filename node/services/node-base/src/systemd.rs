@@ -10,7 +10,7 @@ use std::time::Duration;
 use sd_notify::NotifyState;
 use tokio::time::{MissedTickBehavior, interval};
 
-use crate::limits::SIGNS_OF_LIFE_PER_WATCHDOG;
+use crate::limits::PINGS_PER_WATCHDOG_PERIOD;
 
 /// Whether a service manager has started the node. The service manager restarts the node after a failure.
 pub fn is_managed() -> bool {
@@ -21,7 +21,7 @@ pub fn is_managed() -> bool {
 pub fn notify_ready(node: &str) {
     send_notification(&[NotifyState::Ready, NotifyState::Status(&format!("node {node} serves"))]);
     if let Some(watchdog_timeout) = sd_notify::watchdog_enabled() {
-        tokio::spawn(ping_watchdog(watchdog_timeout / SIGNS_OF_LIFE_PER_WATCHDOG));
+        tokio::spawn(ping_watchdog(watchdog_timeout / PINGS_PER_WATCHDOG_PERIOD));
     }
 }
 

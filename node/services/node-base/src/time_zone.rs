@@ -5,6 +5,7 @@
 
 pub mod limits;
 
+use async_trait::async_trait;
 use cluster_directory::{Directory, Read, Subject};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};
@@ -14,7 +15,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
 use crate::events::{EventKind, Journal};
-use crate::time_zone::limits::{TIME_ZONE_EVERY, TIME_ZONE_FIRST_EVERY};
+use crate::time_zone::limits::{TIME_ZONE_POLL_INTERVAL, TIME_ZONE_STARTUP_POLL_INTERVAL};
 use crate::worker::Worker;
 
 /// A cheap handle to the cluster's time zone. The zone is UTC until the node has read the policy.
@@ -34,13 +35,13 @@ impl ClusterZone {
     }
 
     /// Converts a time in milliseconds since 1970 to a date and time in this zone.
-    pub fn at(&self, time_ms: u64) -> ZonedDateTime {
-        instant_of(time_ms).to_zoned_datetime(self.0.borrow().clone())
+    pub fn zoned_datetime(&self, time_ms: u64) -> ZonedDateTime {
+        timestamp_from_ms(time_ms).to_zoned_datetime(self.0.borrow().clone())
     }
 
     /// Like [`Self::zoned_datetime`], but returns an IMAP date.
-    pub fn date_of(&self, time_ms: u64) -> InternalDate {
-        self.date_at(instant_of(time_ms))
+    pub fn internal_date(&self, time_ms: u64) -> InternalDate {
+        self.date_at(timestamp_from_ms(time_ms))
     }
 
     fn date_at(&self, instant: Timestamp) -> InternalDate {
@@ -52,7 +53,7 @@ impl ClusterZone {
     }
 }
 
-fn instant_of(time_ms: u64) -> Timestamp {
+fn timestamp_from_ms(time_ms: u64) -> Timestamp {
     let instant = i64::try_from(time_ms)
         .ok()
         .and_then(|ms| Timestamp::from_millisecond(ms).ok());
@@ -78,26 +79,27 @@ pub struct ZoneFollower {
     pub node: NodeId,
 }
 
+#[async_trait]
 impl Worker for ZoneFollower {
     const NAME: &'static str = "time-zone";
 
     async fn work(&self) {
         while !matches!(self.directory.topology(Read::Local).await, Ok(Some(_))) {
-            sleep(TIME_ZONE_FIRST_EVERY).await;
+            sleep(TIME_ZONE_STARTUP_POLL_INTERVAL).await;
         }
-        let mut missing = None;
+        let mut reported_missing = None;
         loop {
             if let Ok(policy) = self.directory.policy(Read::Local).await {
-                self.follow(policy.time_zone, &mut missing).await;
+                self.update_zone(policy.time_zone, &mut reported_missing).await;
             }
-            sleep(TIME_ZONE_EVERY).await;
+            sleep(TIME_ZONE_POLL_INTERVAL).await;
         }
     }
 }
 
 impl ZoneFollower {
     /// Switches to the zone called `name`. `reported` is the missing zone that was last reported to the journal.
-    async fn follow(&self, name: Option<String>, reported: &mut Option<String>) {
+    async fn update_zone(&self, name: Option<String>, reported: &mut Option<String>) {
         let zone = match &name {
             Some(name) => look_up(name).await,
             None => None,
@@ -136,7 +138,7 @@ mod tests {
             (Some("Mars/Olympus"), [0, 0], 1),
             (Some("Mars/Olympus"), [0, 0], 1),
         ] {
-            follower.follow(name.map(str::to_owned), &mut reported).await;
+            follower.update_zone(name.map(str::to_owned), &mut reported).await;
             let dates = ["2024-03-10T06:59:59Z", "2024-03-10T07:00:00Z"]
                 .map(|instant| follower.zone.date_at(instant.parse().unwrap()));
             assert_eq!(dates.map(|date| date.offset_minutes), offsets, "{name:?}");

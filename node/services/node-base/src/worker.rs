@@ -10,6 +10,7 @@ use std::any::Any;
 use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use async_trait::async_trait;
 use cluster_config::admin::{WorkerRow, WorkerState};
 use cluster_directory::Subject;
 use futures::FutureExt;
@@ -18,23 +19,25 @@ use tokio::task::AbortHandle;
 use tokio::time::{Instant, sleep};
 
 use crate::events::{EventKind, Journal};
-use crate::limits::{WORKER_FAILING_FOR, WORKER_PAUSE};
+use crate::limits::{WORKER_FAILING_PERIOD, WORKER_RESTART_DELAY};
 
 /// A background task that no client waits for.
+#[async_trait]
 pub trait Worker: Send + Sync + 'static {
     /// The name of its status row.
     const NAME: &'static str;
 
     /// Runs the worker, and returns only when the worker is permanently done. Must be cancel safe. After a panic the supervisor
     /// calls this method again, so it must not rely on the local state of an earlier call.
-    fn work(&self) -> impl Future<Output = ()> + Send;
+    async fn work(&self);
 }
 
+#[async_trait]
 impl<W: Worker> Worker for Arc<W> {
     const NAME: &'static str = W::NAME;
 
-    fn work(&self) -> impl Future<Output = ()> + Send {
-        W::work(self)
+    async fn work(&self) {
+        W::work(self).await;
     }
 }
 
@@ -43,23 +46,23 @@ impl<W: Worker> Worker for Arc<W> {
 pub struct Supervisor {
     node: NodeId,
     journal: Journal,
-    records: Arc<Mutex<Vec<Record>>>,
+    records: Arc<Mutex<Vec<WorkerRecord>>>,
 }
 
 /// The status of one worker.
 #[derive(Default)]
-struct Record {
+struct WorkerRecord {
     name: &'static str,
     is_done: bool,
     panics: u64,
     last_panic: Option<(Instant, String)>,
 }
 
-impl Record {
+impl WorkerRecord {
     fn state(&self) -> WorkerState {
         match &self.last_panic {
             _ if self.is_done => WorkerState::Done,
-            Some((at, _)) if at.elapsed() < WORKER_FAILING_FOR => WorkerState::Failing,
+            Some((at, _)) if at.elapsed() < WORKER_FAILING_PERIOD => WorkerState::Failing,
             _ => WorkerState::Running,
         }
     }
@@ -75,24 +78,24 @@ impl Supervisor {
     /// Runs a worker until it is done or aborted.
     pub fn start<W: Worker>(&self, worker: W) -> AbortHandle {
         let mut records = self.records();
-        let (supervisor, at) = (self.clone(), records.len());
-        records.push(Record {
+        let (supervisor, index) = (self.clone(), records.len());
+        records.push(WorkerRecord {
             name: W::NAME,
-            ..Record::default()
+            ..WorkerRecord::default()
         });
         let task = tokio::spawn(async move {
             while let Err(panic) = AssertUnwindSafe(worker.work().boxed()).catch_unwind().await {
-                supervisor.record_panic(at, panic_message(panic.as_ref()));
-                sleep(WORKER_PAUSE).await;
+                supervisor.record_panic(index, panic_message(panic.as_ref()));
+                sleep(WORKER_RESTART_DELAY).await;
             }
-            supervisor.records()[at].is_done = true;
+            supervisor.records()[index].is_done = true;
         });
         task.abort_handle()
     }
 
     /// Returns the status of each worker, in start order.
     pub fn rows(&self) -> Vec<WorkerRow> {
-        let row = |record: &Record| WorkerRow {
+        let row = |record: &WorkerRecord| WorkerRow {
             name: record.name.to_owned(),
             state: record.state(),
             panics: record.panics,
@@ -102,8 +105,8 @@ impl Supervisor {
     }
 
     /// Records a panic. Consecutive panics produce one event.
-    fn record_panic(&self, at: usize, message: String) {
-        let record = &mut self.records()[at];
+    fn record_panic(&self, index: usize, message: String) {
+        let record = &mut self.records()[index];
         if record.state() != WorkerState::Failing {
             let text = format!("worker {} has panicked, and starts again: {message}", record.name);
             self.journal
@@ -113,7 +116,7 @@ impl Supervisor {
         record.last_panic = Some((Instant::now(), message));
     }
 
-    fn records(&self) -> MutexGuard<'_, Vec<Record>> {
+    fn records(&self) -> MutexGuard<'_, Vec<WorkerRecord>> {
         self.records.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -135,12 +138,13 @@ mod tests {
     /// Panics this many times, then runs forever.
     struct PanickingWorker(AtomicU32);
 
+    #[async_trait]
     impl Worker for PanickingWorker {
         const NAME: &'static str = "clumsy";
 
         async fn work(&self) {
-            let left = self.0.fetch_sub(1, Ordering::Relaxed);
-            assert!(left == 0, "{left}\nleft");
+            let panics_left = self.0.fetch_sub(1, Ordering::Relaxed);
+            assert!(panics_left == 0, "{panics_left}\nleft");
             pending::<()>().await;
         }
     }
@@ -148,11 +152,12 @@ mod tests {
     /// Finishes while the other worker panics.
     struct ShortLivedWorker;
 
+    #[async_trait]
     impl Worker for ShortLivedWorker {
         const NAME: &'static str = "brief";
 
         async fn work(&self) {
-            sleep(2 * WORKER_PAUSE).await;
+            sleep(2 * WORKER_RESTART_DELAY).await;
         }
     }
 
@@ -164,12 +169,12 @@ mod tests {
         supervisor.start(PanickingWorker(3.into()));
         supervisor.start(ShortLivedWorker);
         let states = || Vec::from_iter(supervisor.rows().iter().map(|row| (row.state, row.panics)));
-        sleep(4 * WORKER_PAUSE).await;
+        sleep(4 * WORKER_RESTART_DELAY).await;
         assert_eq!(states(), [(WorkerState::Failing, 3), (WorkerState::Done, 0)]);
         assert_eq!(supervisor.rows()[0].last_panic.as_deref(), Some("1 left"));
-        let told = Vec::from_iter(journal.pending().into_iter().map(|event| event.text));
-        assert_eq!(told, ["worker clumsy has panicked, and starts again: 3 left"]);
-        sleep(WORKER_FAILING_FOR).await;
+        let event_texts = Vec::from_iter(journal.pending().into_iter().map(|event| event.text));
+        assert_eq!(event_texts, ["worker clumsy has panicked, and starts again: 3 left"]);
+        sleep(WORKER_FAILING_PERIOD).await;
         assert_eq!(states()[0], (WorkerState::Running, 3));
     }
 }

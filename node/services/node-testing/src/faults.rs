@@ -19,15 +19,17 @@ pub struct FaultyNode {
     pub groups: Arc<FaultyGroups<Replicator<TokioTypes>>>,
     /// The services whose sessions see the injected faults.
     pub services: Arc<TestServices>,
-    _front: OtherNode,
+    _faulty_node: OtherNode,
 }
 
 impl FaultyNode {
     /// Makes one piece of a message in the INBOX of `account` unreadable in all replicas.
     pub async fn damage(&self, account: &Account, uid: Uid, piece: usize) {
         let inbox = account.mailbox(MailboxName::inbox(), Freshness::Latest).await;
-        let found = account.details(inbox.expect("the inbox is readable").info.id, &[uid], false).await;
-        let blob = found.expect("the message details are readable").0[0].body.pieces[piece].blob;
+        let details = account
+            .details(inbox.expect("the inbox is readable").info.id, &[uid], false)
+            .await;
+        let blob = details.expect("the message details are readable").0[0].body.pieces[piece].blob;
         self.groups.set(account.group(), Fault::BlobDamaged(blob));
     }
 }
@@ -36,11 +38,11 @@ impl FaultyNode {
 pub async fn faulty_node(accounts: usize) -> FaultyNode {
     let node = node_with_accounts(accounts).await;
     let groups = Arc::new(FaultyGroups::new(node.replicator.clone()));
-    let front = OtherNode::over(&node, groups.clone());
+    let faulty = OtherNode::with_group_client(&node, groups.clone());
     FaultyNode {
         node,
         groups,
-        services: front.services.clone(),
-        _front: front,
+        services: faulty.services.clone(),
+        _faulty_node: faulty,
     }
 }

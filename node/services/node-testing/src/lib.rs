@@ -12,6 +12,7 @@ use cluster_directory::{AddDomain, BootstrapCluster, Directory, DirectoryMachine
 use delivery::log::DeliveryLog;
 use delivery::{DeliveryContext, RelayPolicy};
 use dkim::Dkim;
+use futures::future::LocalBoxFuture;
 use mail_model::{Address, ClusterId, Domain, GroupId, Level, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
 use mail_session::SessionContext;
 use mailstore::{MailMachine, Mailstore};
@@ -44,7 +45,7 @@ pub struct TestNode {
     pub replicator: Replicator<TokioTypes>,
     /// Sets `services.session.stopping` to true.
     pub stop: watch::Sender<bool>,
-    _following: AbortOnDrop,
+    _access_task: AbortOnDrop,
     _dir: tempfile::TempDir,
 }
 
@@ -103,7 +104,7 @@ impl Drop for AbortOnDrop {
 const NODE: NodeId = NodeId([1; 16]);
 const SHELF: ShelfId = ShelfId([2; 16]);
 
-fn groups(level: Level) -> Vec<GroupPlan> {
+fn group_plans(level: Level) -> Vec<GroupPlan> {
     let place = ReplicaPlace {
         node: NODE,
         shelf: SHELF,
@@ -119,7 +120,7 @@ fn groups(level: Level) -> Vec<GroupPlan> {
 
 /// Starts a node with the domain `demo.test` and the accounts `user1@demo.test` to `userN@demo.test`.
 pub async fn node_with_accounts(accounts: usize) -> TestNode {
-    node_at(
+    node_at_level(
         LevelMark::default(),
         RelayPolicy::default(),
         Dkim::default(),
@@ -132,22 +133,22 @@ pub async fn node_with_accounts(accounts: usize) -> TestNode {
 /// Like [`node_with_accounts`], at the level that introduces the allow and deny lists.
 pub async fn node_with_lists(accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::SCREENING.0);
-    node_at(level, RelayPolicy::default(), Dkim::default(), None, accounts).await
+    node_at_level(level, RelayPolicy::default(), Dkim::default(), None, accounts).await
 }
 
 /// Like [`node_with_accounts`], at the level that introduces app passwords. The node offers SCRAM.
 pub async fn node_with_scram(accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::APP_PASSWORDS.0);
-    let node = node_at(level, RelayPolicy::default(), Dkim::default(), None, accounts).await;
+    let node = node_at_level(level, RelayPolicy::default(), Dkim::default(), None, accounts).await;
     let TestServices { auth, directory, .. } = &*node.services;
     auth.refresh_scram_offer(directory, &mut None).await;
     node
 }
 
 /// Like [`node_with_accounts`], with an `[inbound]` section and at the level that the section requires.
-pub async fn node_that_screens(inbound: InboundConfig, accounts: usize) -> TestNode {
+pub async fn node_with_screening(inbound: InboundConfig, accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::SCREENING.0);
-    node_at(
+    node_at_level(
         level,
         RelayPolicy::default(),
         Dkim::default(),
@@ -158,32 +159,34 @@ pub async fn node_that_screens(inbound: InboundConfig, accounts: usize) -> TestN
 }
 
 /// Like [`node_with_accounts`], with `[inbound]` and `[outbound]` sections. `zone` contains all DNS records.
-pub async fn node_that_checks_senders(zone: &str, accounts: usize) -> TestNode {
+pub async fn node_with_sender_checks(zone: &str, accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::SCREENING.0);
     let inbound = Some((InboundConfig::default(), zone));
-    node_at(level, relay_policy(), Dkim::default(), inbound, accounts).await
+    node_at_level(level, relay_policy(), Dkim::default(), inbound, accounts).await
 }
 
 /// Like [`node_with_accounts`], with an `[outbound]` section and at the level that the section requires. `10.1.0.0/16` may relay,
 /// `10.1.0.9` is a load balancer, and the limit is 5 recipients per hour. No worker sends the queued mail.
 pub async fn node_with_outbound(accounts: usize) -> TestNode {
-    node_that_signs(Dkim::default(), accounts).await
+    node_with_dkim(Dkim::default(), accounts).await
 }
 
 /// Like [`node_with_outbound`], at the level that retains undeliverable mail.
 pub async fn node_at_forwarding_level(accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::FORWARDING.0);
-    node_at(level, relay_policy(), Dkim::default(), None, accounts).await
+    node_at_level(level, relay_policy(), Dkim::default(), None, accounts).await
 }
 
 /// Like [`node_with_outbound`], with DKIM keys.
-pub async fn node_that_signs(dkim: Dkim, accounts: usize) -> TestNode {
-    let level = cluster_directory::testing::mark(Level::MAIL_OUT.0);
-    node_at(level, relay_policy(), dkim, None, accounts).await
+pub async fn node_with_dkim(dkim: Dkim, accounts: usize) -> TestNode {
+    let level = cluster_directory::testing::mark(Level::OUTBOUND_MAIL.0);
+    node_at_level(level, relay_policy(), dkim, None, accounts).await
 }
 
 fn relay_policy() -> RelayPolicy {
-    let networks = |text: &str| Networks::new(vec![text.parse().expect("a network")]).expect("the network excludes some addresses");
+    let networks = |text: &str| {
+        Networks::new(vec![text.parse().expect("a network")]).expect("the network excludes some addresses")
+    };
     let config = OutboundConfig {
         relay_from: networks("10.1.0.0/16"),
         resolvers: Vec::new(),
@@ -197,112 +200,128 @@ fn relay_policy() -> RelayPolicy {
     policy
 }
 
-async fn node_at(
+// Boxed, so that it is compiled here and not again with the tests of each service.
+fn node_at_level(
     level: LevelMark,
     relay_policy: RelayPolicy,
     dkim: Dkim,
     inbound: Option<(InboundConfig, &str)>,
     accounts: usize,
-) -> TestNode {
-    let senders = inbound
-        .as_ref()
-        .map(|(config, zone)| Senders::in_zone(zone, config, settings().host));
-    let groups = || groups(level.level);
-    let replicator = Replicator::<TokioTypes>::new(ReplicatorConfig {
-        node: NODE,
-        incarnation: Incarnation {
-            started_ms: 1,
-            random: 1,
-        },
-        groups: groups(),
-        shelves: std::collections::BTreeSet::new(),
-        clock: Arc::new(SystemClock),
-        max_level: Level::MAX_SUPPORTED,
-    });
-    let engine = MemDisk::new("test").open();
-    let shelf = Shelf::start(engine.label().clone(), Arc::new(engine)).expect("the shelf starts");
-    for plan in groups() {
-        let (replica, place) = plan.voters[0];
-        let store = shelf.create_replica(replica, plan.group).expect("the replica is created");
-        let app: Arc<dyn StateMachine> = match plan.group {
-            GroupId::SYSTEM => Arc::new(DirectoryMachine),
-            _ => Arc::new(MailMachine),
-        };
-        replicator.start_replica(store, place, app).await.expect("the replica starts");
-    }
-    replicator.bootstrap().await.expect("the groups bootstrap");
-    for plan in groups() {
-        replicator.read_index(plan.group, READY_TIMEOUT).await.expect("the group elects a leader");
-    }
-    let client: Arc<dyn GroupClient> = Arc::new(replicator.clone());
-    let directory = Directory::new(client.clone());
-    let found = BootstrapCluster {
-        cluster: ClusterId([3; 16]),
-        version: 1,
-        nodes: vec![NewNode {
-            id: NODE,
-            name: "n1".to_owned(),
-        }],
-        shelves: vec![NewShelf {
-            id: SHELF,
+) -> LocalBoxFuture<'_, TestNode> {
+    Box::pin(async move {
+        let senders = inbound
+            .as_ref()
+            .map(|(config, zone)| Senders::with_zone(zone, config, settings().host));
+        let groups = || group_plans(level.level);
+        let replicator = Replicator::<TokioTypes>::new(ReplicatorConfig {
             node: NODE,
-            name: "shelf1".to_owned(),
-        }],
-        groups: groups().iter().map(|plan| plan.group).collect(),
-        replicas: groups()
-            .iter()
-            .map(|plan| NewReplica {
-                id: plan.voters[0].0,
-                group: plan.group,
-                shelf: SHELF,
-                learner: false,
-            })
-            .collect(),
-        sealed_authority_key: Some("sealed".to_owned()),
-        level: level.clone(),
-        policy: None,
-    };
-    directory.change(found).await.expect("the cluster bootstraps");
-    for plan in groups() {
-        while replicator.raise_level(plan.group, level.level).await.expect("the group level is raised") < Some(level.level) {}
-    }
-    let domain = Domain::new("demo.test").expect("a domain");
-    directory
-        .change(AddDomain { domain: domain.clone() })
-        .await
-        .expect("the domain is added");
-    let store = Mailstore::new(client);
-    let auth = Authenticator::new(directory.clone()).expect("random bytes");
-    for number in 1..=accounts {
-        let address = Address::of(&format!("user{number}"), domain.clone()).expect("an address");
-        let password = Secret::new(PASSWORD.to_owned());
-        accounts::create(&directory, &store, &auth, address, &password, None)
+            incarnation: Incarnation {
+                started_ms: 1,
+                random: 1,
+            },
+            groups: groups(),
+            shelves: std::collections::BTreeSet::new(),
+            clock: Arc::new(SystemClock),
+            max_level: Level::MAX_SUPPORTED,
+        });
+        let engine = MemDisk::new("test").open();
+        let shelf = Shelf::start(engine.label().clone(), Arc::new(engine)).expect("the shelf starts");
+        for plan in groups() {
+            let (replica, place) = plan.voters[0];
+            let store = shelf
+                .create_replica(replica, plan.group)
+                .expect("the replica is created");
+            let app: Arc<dyn StateMachine> = match plan.group {
+                GroupId::SYSTEM => Arc::new(DirectoryMachine),
+                _ => Arc::new(MailMachine),
+            };
+            replicator
+                .start_replica(store, place, app)
+                .await
+                .expect("the replica starts");
+        }
+        replicator.bootstrap().await.expect("the groups bootstrap");
+        for plan in groups() {
+            replicator
+                .read_index(plan.group, READY_TIMEOUT)
+                .await
+                .expect("the group elects a leader");
+        }
+        let client: Arc<dyn GroupClient> = Arc::new(replicator.clone());
+        let directory = Directory::new(client.clone());
+        let bootstrap = BootstrapCluster {
+            cluster: ClusterId([3; 16]),
+            version: 1,
+            nodes: vec![NewNode {
+                id: NODE,
+                name: "n1".to_owned(),
+            }],
+            shelves: vec![NewShelf {
+                id: SHELF,
+                node: NODE,
+                name: "shelf1".to_owned(),
+            }],
+            groups: groups().iter().map(|plan| plan.group).collect(),
+            replicas: groups()
+                .iter()
+                .map(|plan| NewReplica {
+                    id: plan.voters[0].0,
+                    group: plan.group,
+                    shelf: SHELF,
+                    learner: false,
+                })
+                .collect(),
+            sealed_authority_key: Some("sealed".to_owned()),
+            level: level.clone(),
+            policy: None,
+        };
+        directory.change(bootstrap).await.expect("the cluster bootstraps");
+        for plan in groups() {
+            while replicator
+                .raise_level(plan.group, level.level)
+                .await
+                .expect("the group level is raised")
+                < Some(level.level)
+            {}
+        }
+        let domain = Domain::new("demo.test").expect("a domain");
+        directory
+            .change(AddDomain { domain: domain.clone() })
             .await
-            .expect("the account is created");
-    }
-    let dir = tempfile::tempdir().expect("a directory");
-    let (stop, stopping) = watch::channel(false);
-    let delivery_log = DeliveryLog::open(dir.path(), 30).expect("the delivery log opens");
-    let access = Access::new(directory.clone());
-    let following = spawn(access.clone());
-    let delivery = DeliveryContext {
-        zone: ClusterZone::default(),
-        dkim,
-        relay_policy,
-        screening: Screening::new(inbound.map(|(config, _)| config), senders, dir.path().to_owned()),
-        store,
-        directory,
-        delivery_log,
-        settings: settings(),
-    };
-    let services = TestServices::new(delivery, auth, access, stopping);
-    TestNode {
-        services: Arc::new(services),
-        replicator,
-        stop,
-        _following: AbortOnDrop(following),
-        _dir: dir,
-    }
+            .expect("the domain is added");
+        let store = Mailstore::new(client);
+        let auth = Authenticator::new(directory.clone()).expect("random bytes");
+        for number in 1..=accounts {
+            let address = Address::of(&format!("user{number}"), domain.clone()).expect("an address");
+            let password = Secret::new(PASSWORD.to_owned());
+            accounts::create(&directory, &store, &auth, address, &password, None)
+                .await
+                .expect("the account is created");
+        }
+        let dir = tempfile::tempdir().expect("a directory");
+        let (stop, stopping) = watch::channel(false);
+        let delivery_log = DeliveryLog::open(dir.path(), 30).expect("the delivery log opens");
+        let access = Access::new(directory.clone());
+        let access_task = spawn(access.clone());
+        let delivery = DeliveryContext {
+            zone: ClusterZone::default(),
+            dkim,
+            relay_policy,
+            screening: Screening::new(inbound.map(|(config, _)| config), senders, dir.path().to_owned()),
+            store,
+            directory,
+            delivery_log,
+            settings: settings(),
+        };
+        let services = TestServices::new(delivery, auth, access, stopping);
+        TestNode {
+            services: Arc::new(services),
+            replicator,
+            stop,
+            _access_task: AbortOnDrop(access_task),
+            _dir: dir,
+        }
+    })
 }
 
 /// A second node that serves sessions from the same groups. It shares none of the first node's cached state.
@@ -314,29 +333,29 @@ pub struct OtherNode {
 
 impl OtherNode {
     /// Builds a second node that reaches the groups through the replicator of `node`.
-    pub fn of(node: &TestNode) -> Self {
-        Self::over(node, Arc::new(node.replicator.clone()))
+    pub fn sharing_groups_with(node: &TestNode) -> Self {
+        Self::with_group_client(node, Arc::new(node.replicator.clone()))
     }
 
     /// Builds a second node that reaches the mail groups through `client`. The directory is always reached directly.
-    pub fn over(node: &TestNode, client: Arc<dyn GroupClient>) -> Self {
+    pub fn with_group_client(node: &TestNode, client: Arc<dyn GroupClient>) -> Self {
         let directory = node.services.directory.clone();
         let dir = tempfile::tempdir().expect("a directory");
         let TestServices {
-            delivery: first,
+            delivery: original,
             session,
             ..
         } = &*node.services;
         let auth = Authenticator::new(directory.clone()).expect("random bytes");
         let delivery = DeliveryContext {
-            zone: first.zone.clone(),
-            dkim: first.dkim.clone(),
-            relay_policy: first.relay_policy.clone(),
-            screening: first.screening.clone(),
+            zone: original.zone.clone(),
+            dkim: original.dkim.clone(),
+            relay_policy: original.relay_policy.clone(),
+            screening: original.screening.clone(),
             store: Mailstore::new(client),
             directory,
             delivery_log: DeliveryLog::open(dir.path(), 30).expect("the delivery log opens"),
-            settings: first.settings.clone(),
+            settings: original.settings.clone(),
         };
         let services = TestServices::new(delivery, auth, session.access.clone(), session.stopping.clone());
         Self {

@@ -44,14 +44,14 @@ pub struct TestTls {
 impl TestTls {
     /// Generates a self-signed certificate, for clients with the default TLS versions of rustls.
     pub fn new() -> Self {
-        Self::for_clients_of(rustls::DEFAULT_VERSIONS)
+        Self::with_client_versions(rustls::DEFAULT_VERSIONS)
     }
 
     /// Generates a self-signed certificate, for clients that offer only these TLS versions.
-    pub fn for_clients_of(versions: &[&'static SupportedProtocolVersion]) -> Self {
-        let made = rcgen::generate_simple_self_signed([HOST.to_owned()]).expect("makes a certificate");
-        let certificate: CertificateDer<'static> = made.cert.der().clone();
-        let key = PrivateKeyDer::from(PrivatePkcs8KeyDer::from(made.signing_key.serialize_der()));
+    pub fn with_client_versions(versions: &[&'static SupportedProtocolVersion]) -> Self {
+        let generated = rcgen::generate_simple_self_signed([HOST.to_owned()]).expect("makes a certificate");
+        let certificate: CertificateDer<'static> = generated.cert.der().clone();
+        let key = PrivateKeyDer::from(PrivatePkcs8KeyDer::from(generated.signing_key.serialize_der()));
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let server = ServerConfig::builder_with_provider(provider.clone())
             .with_safe_default_protocol_versions()
@@ -85,9 +85,9 @@ impl TestTls {
 
 /// Creates an in-memory stream. Returns the client's end, and the session's end as a plaintext connection.
 pub fn pair(peer: Peer, tls: Option<&TestTls>) -> (Client, Connection) {
-    let (ours, theirs) = tokio::io::duplex(STREAM_BYTES);
-    let connection = Connection::plain(theirs, peer, tls.map(|tls| tls.server.clone()));
-    (Client::over(ours), connection)
+    let (client_side, server_side) = tokio::io::duplex(STREAM_BYTES);
+    let connection = Connection::plain(server_side, peer, tls.map(|tls| tls.server.clone()));
+    (Client::over(client_side), connection)
 }
 
 impl Client {
@@ -100,14 +100,17 @@ impl Client {
 
     /// Starts TLS, after the session has agreed to it.
     pub async fn start_tls(self, tls: &TestTls) -> Self {
-        assert!(self.stream.buffer().is_empty(), "no plaintext is left unread before TLS");
+        assert!(
+            self.stream.buffer().is_empty(),
+            "no plaintext is left unread before TLS"
+        );
         let stream = BufReader::new(tls.handshake(self.stream.into_inner()).await);
         Self { stream }
     }
 
     /// Like [`Self::start_tls`], but also returns the channel binding inputs: the `tls-exporter` value and the server's
     /// certificate.
-    pub async fn start_bound_tls(self, tls: &TestTls) -> (Self, [u8; 32], Vec<u8>) {
+    pub async fn start_tls_with_bindings(self, tls: &TestTls) -> (Self, [u8; 32], Vec<u8>) {
         let stream = tls.connect(self.stream.into_inner()).await;
         let (_, session) = stream.get_ref();
         let exporter = session.export_keying_material([0; 32], b"EXPORTER-Channel-Binding", Some(&[]));
@@ -163,35 +166,35 @@ impl Client {
 
     /// Runs a transcript; panics where client and session disagree.
     pub async fn run(&mut self, script: &str) {
-        for (at, line) in script.lines().enumerate() {
+        for (index, line) in script.lines().enumerate() {
             let line = line.trim_start();
             if line.is_empty() {
                 continue;
             }
             let (kind, text) = line.split_at(2);
             let text = text.strip_prefix(' ').unwrap_or(text);
-            let place = format!("line {} of the transcript: {line}", at + 1);
-            self.step(kind, text, &place).await;
+            let location = format!("line {} of the transcript: {line}", index + 1);
+            self.step(kind, text, &location).await;
         }
     }
 
-    async fn step(&mut self, kind: &str, text: &str, place: &str) {
+    async fn step(&mut self, kind: &str, text: &str, location: &str) {
         match kind {
             "C:" => self.send(format!("{text}\r\n").as_bytes()).await,
             "C=" => self.send(unescape(text).as_bytes()).await,
             "S:" => {
                 let line = self.line().await;
-                let line = line.unwrap_or_else(|| panic!("the session ended before {place}"));
-                assert!(is_like(&line, text), "got {line:?} at {place}");
+                let line = line.unwrap_or_else(|| panic!("the session ended before {location}"));
+                assert!(matches_pattern(&line, text), "got {line:?} at {location}");
             }
-            "S!" => assert_eq!(self.line().await, None, "at {place}"),
+            "S!" => assert_eq!(self.line().await, None, "at {location}"),
             "S#" => {
                 for _ in 0..text.parse().expect("a number of lines") {
                     let line = self.line().await;
-                    line.unwrap_or_else(|| panic!("the session ended before {place}"));
+                    line.unwrap_or_else(|| panic!("the session ended before {location}"));
                 }
             }
-            _ => panic!("unknown directive at {place}"),
+            _ => panic!("unknown directive at {location}"),
         }
     }
 }
@@ -201,12 +204,12 @@ fn unescape(text: &str) -> String {
 }
 
 /// Whether `line` matches `pattern`, in which `…` matches any text.
-pub(crate) fn is_like(line: &str, pattern: &str) -> bool {
+pub(crate) fn matches_pattern(line: &str, pattern: &str) -> bool {
     match pattern.split_once('…') {
         None => line == pattern,
         Some((head, rest)) => line.strip_prefix(head).is_some_and(|line| {
-            let starts = (0..=line.len()).filter(|at| line.is_char_boundary(*at));
-            starts.into_iter().any(|at| is_like(&line[at..], rest))
+            let starts = (0..=line.len()).filter(|offset| line.is_char_boundary(*offset));
+            starts.into_iter().any(|offset| matches_pattern(&line[offset..], rest))
         }),
     }
 }

@@ -32,7 +32,7 @@ pub(super) type Body = Arc<dyn Fn() -> Pieces + Send + Sync>;
 
 /// A message in the queue.
 #[derive(Clone)]
-pub(super) struct Queued {
+pub(super) struct QueuedContent {
     pub(super) prefix: Bytes,
     pub(super) body: Body,
     /// Whether the message is sent on by an alias or by forwarding. All other messages were already completed when they were
@@ -47,8 +47,8 @@ pub(super) fn stored_body(queue: OutboundQueue, body: LogIndex) -> Body {
     Arc::new(move || {
         let queue = queue.clone();
         let next = |mut reader: BodyReader| async move { Ok(reader.next().await?.map(|bytes| (bytes, reader))) };
-        let opened = stream::once(async move { queue.read(Bytes::new(), body).await });
-        let pieces = opened
+        let reader_stream = stream::once(async move { queue.read(Bytes::new(), body).await });
+        let pieces = reader_stream
             .map_ok(move |reader| stream::try_unfold(reader, next))
             .try_flatten();
         pieces
@@ -57,13 +57,13 @@ pub(super) fn stored_body(queue: OutboundQueue, body: LogIndex) -> Body {
     })
 }
 
-impl Content for Queued {
+impl Content for QueuedContent {
     fn open(&self, form: Form) -> Pieces {
         stream::once(self.clone().prepare(form)).try_flatten().boxed()
     }
 }
 
-impl Queued {
+impl QueuedContent {
     async fn prepare(self, form: Form) -> io::Result<Pieces> {
         let stored = Prefix::split(&self.prefix);
         let (prefix, body) = if form.is_seven_bit && self.needs_conversion().await? {
@@ -71,12 +71,12 @@ impl Queued {
                 true => self.sign(self.rewritten(MessageRewriter::for_seven_bits())).await?,
                 false => String::new(),
             };
-            let prefix = Prefix::split(&[signatures.as_bytes(), stored.rest].concat()).with(form.signatures);
+            let prefix = Prefix::split(&[signatures.as_bytes(), stored.rest].concat()).with_signatures(form.signatures);
             (prefix, self.rewritten(MessageRewriter::for_seven_bits()))
         } else if self.is_forwarded && !stored.is_signed() {
             (stored.rest.to_vec(), self.rewritten(MessageRewriter::for_short_lines()))
         } else {
-            (stored.with(form.signatures), (self.body)())
+            (stored.with_signatures(form.signatures), (self.body)())
         };
         Ok(stream::once(ready(Ok(prefix.into()))).chain(body).boxed())
     }
@@ -95,32 +95,32 @@ impl Queued {
         Ok(false)
     }
 
-    fn rewritten(&self, completion: MessageRewriter) -> Pieces {
+    fn rewritten(&self, rewriter: MessageRewriter) -> Pieces {
         let next = |state: Option<(Pieces, MessageRewriter)>| async move {
-            let Some((mut pieces, mut completion)) = state else {
+            let Some((mut pieces, mut rewriter)) = state else {
                 return io::Result::Ok(None);
             };
             let mut out = Vec::new();
             let state = if let Some(piece) = pieces.try_next().await? {
-                completion.push(&piece, &mut out);
-                Some((pieces, completion))
+                rewriter.push(&piece, &mut out);
+                Some((pieces, rewriter))
             } else {
-                completion.finish(&mut out).map_err(io::Error::other)?;
+                rewriter.finish(&mut out).map_err(io::Error::other)?;
                 None
             };
             Ok(Some((Bytes::from(out), state)))
         };
-        stream::try_unfold(Some(((self.body)(), completion)), next).boxed()
+        stream::try_unfold(Some(((self.body)(), rewriter)), next).boxed()
     }
 
     async fn sign(&self, mut pieces: Pieces) -> io::Result<String> {
-        let Some(mut signing) = self.dkim.begin() else {
+        let Some(mut signer) = self.dkim.begin() else {
             return Ok(String::new());
         };
         while let Some(piece) = pieces.try_next().await? {
-            signing.push(&piece);
+            signer.push(&piece);
         }
-        self.dkim.sign(signing).await.map_err(io::Error::other)
+        self.dkim.sign(signer).await.map_err(io::Error::other)
     }
 }
 
@@ -138,9 +138,9 @@ mod tests {
     };
 
     /// Returns a queued message that is signed by `dkim`.
-    async fn queued(dkim: &Dkim, message: &str) -> Queued {
+    async fn queued(dkim: &Dkim, message: &str) -> QueuedContent {
         let pieces = Vec::from_iter(message.as_bytes().chunks(5).map(Bytes::copy_from_slice));
-        Queued {
+        QueuedContent {
             prefix: (dkim.sign_whole(message.as_bytes()).await.unwrap() + RECEIVED).into(),
             body: Arc::new(move || stream::iter(pieces.clone()).map(Ok).boxed()),
             is_forwarded: false,
@@ -150,7 +150,7 @@ mod tests {
     }
 
     /// Returns the signatures that would be sent, and the message that follows the prefix.
-    async fn sent(queued: &Queued, form: Form) -> (String, String) {
+    async fn render(queued: &QueuedContent, form: Form) -> (String, String) {
         let pieces: Vec<_> = queued.open(form).try_collect().await.unwrap();
         let text = String::from_utf8(pieces.concat()).unwrap();
         let (signatures, message) = text.split_once(RECEIVED).unwrap();
@@ -171,7 +171,7 @@ mod tests {
             (Signatures::None, &[]),
         ] {
             for is_seven_bit in [false, true] {
-                let (fields, message) = sent(
+                let (fields, message) = render(
                     &queued,
                     Form {
                         signatures,
@@ -188,24 +188,24 @@ mod tests {
     #[tokio::test]
     async fn converted_text_is_signed_again_but_only_if_we_had_signed_it() {
         let dkim = Dkim::signing_for(&["a.org"]);
-        let (fields, message) = sent(&queued(&dkim, UMLAUTS).await, SEVEN_BIT).await;
+        let (fields, message) = render(&queued(&dkim, UMLAUTS).await, SEVEN_BIT).await;
         assert!(
             message.ends_with("quoted-printable\r\n\r\nGr=C3=BC=C3=9Fe\r\n"),
             "{message}"
         );
-        let fresh = dkim.sign_whole(message.as_bytes()).await.unwrap();
+        let expected_signatures = dkim.sign_whole(message.as_bytes()).await.unwrap();
         assert_eq!(
             [tags(&fields, "bh"), tags(&fields, "h")],
-            [tags(&fresh, "bh"), tags(&fresh, "h")]
+            [tags(&expected_signatures, "bh"), tags(&expected_signatures, "h")]
         );
 
         // An unauthenticated client can put our domain into From.
-        let forwarded = Queued {
+        let forwarded = QueuedContent {
             is_forwarded: true,
             dkim,
             ..queued(&Dkim::default(), UMLAUTS).await
         };
-        assert_eq!(sent(&forwarded, SEVEN_BIT).await, (String::new(), message));
+        assert_eq!(render(&forwarded, SEVEN_BIT).await, (String::new(), message));
     }
 
     #[tokio::test]
@@ -216,17 +216,17 @@ mod tests {
             ("To: jörg@b.org\r\n\r\nä\r\n", false),
             (UMLAUTS, true),
         ] {
-            let queued = Queued {
+            let queued = QueuedContent {
                 is_utf8: true,
                 ..queued(&Dkim::default(), message).await
             };
-            assert_eq!(sent(&queued, SEVEN_BIT).await.1 != message, is_converted, "{message}");
+            assert_eq!(render(&queued, SEVEN_BIT).await.1 != message, is_converted, "{message}");
         }
     }
 
     #[tokio::test]
     async fn forwarded_mail_leaves_without_long_lines() {
-        let queued = Queued {
+        let queued = QueuedContent {
             is_forwarded: true,
             ..queued(
                 &Dkim::default(),
@@ -234,7 +234,7 @@ mod tests {
             )
             .await
         };
-        let (_, message) = sent(&queued, Form::default()).await;
+        let (_, message) = render(&queued, Form::default()).await;
         assert!(message.lines().all(|line| line.len() <= 76), "{message}");
         assert!(message.replace("=\r\n", "").contains(&"x".repeat(3_000)));
     }

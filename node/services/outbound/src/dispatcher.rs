@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use delivery::log::AttemptResult;
 use delivery::{DeliveryContext, Notifier};
 use membership::context::NodeContext;
@@ -18,7 +19,10 @@ use tokio_util::task::task_tracker::TaskTrackerToken;
 use super::Fitness;
 use super::context::OutboundContext;
 use super::env::{NodeOutboundEnv, OutboundEnv};
-use super::limits::{CLAIMED_RECIPIENTS_MAX, CLAIMS_END_WITHIN, COUNTED_EVERY, NOTICES_AT_ONCE, ROSTER_EVERY};
+use super::limits::{
+    CLAIMED_RECIPIENTS_MAX, DSN_CONCURRENCY, QUEUE_GAUGE_INTERVAL, SENDER_VIEW_REFRESH_INTERVAL,
+    SHUTDOWN_CLAIMS_TIMEOUT,
+};
 use super::runner::QueueRunner;
 use super::smtp_client::SmtpClient;
 
@@ -33,19 +37,19 @@ pub(super) struct Dispatcher<P> {
 /// Creates the outbound queue worker of a node.
 pub fn dispatcher(
     delivery: &DeliveryContext,
-    local: Arc<NodeContext>,
+    node: Arc<NodeContext>,
     (client, fitness): (SmtpClient, Fitness),
     session: TaskTrackerToken,
 ) -> impl Worker + use<> {
     let context = OutboundContext {
-        env: NodeOutboundEnv::new(local.clone(), fitness, delivery.directory.clone(), client),
+        env: NodeOutboundEnv::new(node.clone(), fitness, delivery.directory.clone(), client),
         notifier: Notifier::new(delivery),
         delivery_log: delivery.delivery_log.clone(),
         settings: delivery.settings.clone(),
         zone: delivery.zone.clone(),
-        stopping: local.stopping.clone(),
+        stopping: node.stopping.clone(),
         recipient_permits: Arc::new(Semaphore::new(CLAIMED_RECIPIENTS_MAX)),
-        dsn_permits: Semaphore::new(NOTICES_AT_ONCE),
+        dsn_permits: Semaphore::new(DSN_CONCURRENCY),
     };
     Dispatcher {
         context: Arc::new(context),
@@ -53,6 +57,7 @@ pub fn dispatcher(
     }
 }
 
+#[async_trait]
 impl<P: OutboundEnv> Worker for Dispatcher<P> {
     const NAME: &'static str = "outbound";
 
@@ -64,7 +69,7 @@ impl<P: OutboundEnv> Worker for Dispatcher<P> {
             () = self.start_runners(&mut runners) => {}
             () = self.export_gauges() => {}
         }
-        if timeout(CLAIMS_END_WITHIN, runners.join_all()).await.is_err() {
+        if timeout(SHUTDOWN_CLAIMS_TIMEOUT, runners.join_all()).await.is_err() {
             tracing::warn!("timed out releasing this node's claims, some outbound mail waits until they expire");
         }
     }
@@ -76,8 +81,8 @@ impl<P: OutboundEnv> Dispatcher<P> {
         let OutboundContext { env, notifier, .. } = &*self.context;
         let view = loop {
             match env.sender_view().await {
-                Some(first) => break watch::Sender::new(first),
-                None => sleep(ROSTER_EVERY).await,
+                Some(initial_view) => break watch::Sender::new(initial_view),
+                None => sleep(SENDER_VIEW_REFRESH_INTERVAL).await,
             }
         };
         let mut started = BTreeSet::new();
@@ -88,7 +93,7 @@ impl<P: OutboundEnv> Dispatcher<P> {
                     runners.spawn(runner.run(view.subscribe()));
                 }
             }
-            sleep(ROSTER_EVERY).await;
+            sleep(SENDER_VIEW_REFRESH_INTERVAL).await;
             if let Some(Err(error)) = runners.try_join_next() {
                 // The supervisor reports the panic and restarts all queue runners.
                 std::panic::resume_unwind(
@@ -97,8 +102,8 @@ impl<P: OutboundEnv> Dispatcher<P> {
                         .unwrap_or_else(|error| Box::new(error.to_string())),
                 );
             }
-            if let Some(new) = env.sender_view().await.filter(|new| *new != *view.borrow()) {
-                view.send_replace(new);
+            if let Some(new_view) = env.sender_view().await.filter(|new_view| *new_view != *view.borrow()) {
+                view.send_replace(new_view);
             }
         }
     }
@@ -114,7 +119,7 @@ impl<P: OutboundEnv> Dispatcher<P> {
                 .outbound_groups()
                 .into_iter()
                 .map(|group| notifier.store.outbound(group));
-            for queue in queues.filter(|queue| queue.is_led_here()) {
+            for queue in queues.filter(|queue| queue.is_led_locally()) {
                 let summary = queue.summary().await.unwrap_or_default();
                 rows += summary.rows;
                 held += summary.held;
@@ -127,7 +132,7 @@ impl<P: OutboundEnv> Dispatcher<P> {
             gauge!("holdfast_outbound_queued").set(rows as f64);
             gauge!("holdfast_outbound_held").set(held as f64);
             gauge!("holdfast_outbound_oldest_seconds").set((age_ms / 1_000) as f64);
-            sleep(COUNTED_EVERY).await;
+            sleep(QUEUE_GAUGE_INTERVAL).await;
         }
     }
 }
@@ -145,8 +150,14 @@ fn describe_metrics() {
         "holdfast_outbound_queued",
         "messages for other sites in the groups that this node leads, once for each domain"
     );
-    describe_gauge!("holdfast_outbound_held", "queued outbound messages that are held for an administrator");
-    describe_gauge!("holdfast_outbound_oldest_seconds", "the age of the oldest queued outbound message");
+    describe_gauge!(
+        "holdfast_outbound_held",
+        "queued outbound messages that are held for an administrator"
+    );
+    describe_gauge!(
+        "holdfast_outbound_oldest_seconds",
+        "the age of the oldest queued outbound message"
+    );
     describe_counter!(
         "holdfast_outbound_attempts_total",
         "attempts at recipients of other sites, by result"

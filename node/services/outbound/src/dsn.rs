@@ -20,7 +20,7 @@ use mail_model::{InternalDate, StatusCode};
 use mailstore::StoreError;
 use mailstore::command::RecipientSelection;
 use mailstore::front::GeneratedMessage;
-use mailstore::limits::QUEUED_MS;
+use mailstore::limits::QUEUE_LIFETIME_MS;
 use mailstore::query::OutboundEntry;
 use mailstore::record::{DsnTarget, LocalCopy, OutboundRecipient, Progress};
 
@@ -29,7 +29,7 @@ use super::send_task::SendTask;
 
 /// The kind of a DSN. Recipients of the same kind share one DSN.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Kind {
+enum DsnKind {
     Failed,
     Delayed,
     Relayed,
@@ -49,23 +49,23 @@ struct Addressee {
 #[derive(Clone, Copy)]
 struct PendingDsn {
     number: u32,
-    kind: Kind,
+    kind: DsnKind,
 }
 
 impl PendingDsn {
-    fn concerns(self, to: &OutboundRecipient) -> bool {
-        to.pending_dsn == Some(self.number) && Kind::of(to.progress) == self.kind
+    fn applies_to(self, recipient: &OutboundRecipient) -> bool {
+        recipient.pending_dsn == Some(self.number) && DsnKind::from_progress(recipient.progress) == self.kind
     }
 
     /// Whether the DSN lists this recipient. A failure DSN is also pending when the sender wants no bounce but the message must
     /// be retained; such a recipient is not listed.
-    fn reports(self, to: &OutboundRecipient) -> bool {
-        self.concerns(to) && (self.kind != Kind::Failed || to.dsn.effective_notify().failure)
+    fn lists(self, recipient: &OutboundRecipient) -> bool {
+        self.applies_to(recipient) && (self.kind != DsnKind::Failed || recipient.dsn.effective_notify().failure)
     }
 }
 
-impl Kind {
-    fn of(progress: Progress) -> Self {
+impl DsnKind {
+    fn from_progress(progress: Progress) -> Self {
         match progress {
             Progress::Waiting | Progress::Delayed => Self::Delayed,
             Progress::Sent => Self::Relayed,
@@ -88,12 +88,12 @@ impl<P: OutboundEnv> SendTask<P> {
         let _permit = self.context.dsn_permits.acquire().await;
         let recipients = self.entry.row.recipients.iter();
         let pending: BTreeSet<_> = recipients
-            .filter_map(|to| Some((to.pending_dsn?, Kind::of(to.progress))))
+            .filter_map(|recipient| Some((recipient.pending_dsn?, DsnKind::from_progress(recipient.progress))))
             .collect();
         let mut sent: BTreeSet<_> = pending.iter().map(|(number, _)| *number).collect();
         for (number, kind) in pending {
             if let Err(error) = self.send_dsn(PendingDsn { number, kind }).await {
-                tracing::warn!(id = %self.entry.name.delivery, %error, "failed to queue the DSN, will retry");
+                tracing::warn!(id = %self.entry.id.delivery, %error, "failed to queue the DSN, will retry");
                 sent.remove(&number);
             }
         }
@@ -102,46 +102,48 @@ impl<P: OutboundEnv> SendTask<P> {
 
     async fn send_dsn(&self, pending: PendingDsn) -> Result<(), NotifyError> {
         let PendingDsn { number, kind } = pending;
-        let addressee = match self.entry.row.recipients.iter().any(|to| pending.reports(to)) {
+        let addressee = match self.entry.row.recipients.iter().any(|to| pending.lists(to)) {
             true => self.addressee(kind).await?,
             false => None,
         };
         // The daily DSN does not count as a bounce of this message.
         let is_bounced =
-            |to: &OutboundRecipient| pending.reports(to) && addressee.as_ref().is_some_and(|to| !to.is_daily);
+            |to: &OutboundRecipient| pending.lists(to) && addressee.as_ref().is_some_and(|to| !to.is_daily);
         let is_retained = self
-            .retain_undeliverable(self.lost(|to| pending.concerns(to) && !is_bounced(to)))
+            .retain_undeliverable(self.recipients_at_risk(|to| pending.applies_to(to) && !is_bounced(to)))
             .await?;
-        let bounced = self.lost(is_bounced);
+        let bounced = self.recipients_at_risk(is_bounced);
         let Some(addressee) = addressee else {
             return Ok(());
         };
-        let mark = format!("{}.{number}.{}", self.entry.name.number, kind.name());
+        let id_suffix = format!("{}.{number}.{}", self.entry.id.number, kind.name());
         let date = self.context.zone.now();
-        let bytes = &self.write(pending, is_retained, &mark, &addressee, date).await?;
+        let bytes = &self
+            .compose_dsn(pending, is_retained, &id_suffix, &addressee, date)
+            .await?;
         let key = match addressee.is_daily {
             true => self.entry.daily_key(),
-            false => self.entry.dsn_key(&mark),
+            false => self.entry.dsn_key(&id_suffix),
         };
-        let notice = GeneratedMessage { bytes, date, key };
+        let dsn_message = GeneratedMessage { bytes, date, key };
         self.context
             .notifier
-            .send_bounce(&addressee.recipients, &notice, self.queue.group(), bounced)
+            .send_bounce(&addressee.recipients, &dsn_message, self.queue.group(), bounced)
             .await
     }
 
     /// Returns the selected recipients for whom the message would be lost when its row is removed, or `None` if there are none.
-    fn lost(&self, is_selected: impl Fn(&OutboundRecipient) -> bool) -> Option<RecipientSelection> {
-        let all = (0..).zip(&self.entry.row.recipients);
-        let lost = all.filter(|(_, to)| to.would_be_lost() && is_selected(to));
-        let (name, places) = (self.entry.name, Vec::from_iter(lost.map(|(place, _)| place)));
-        (!places.is_empty()).then_some(RecipientSelection { name, indexes: places })
+    fn recipients_at_risk(&self, is_selected: impl Fn(&OutboundRecipient) -> bool) -> Option<RecipientSelection> {
+        let indexed = (0..).zip(&self.entry.row.recipients);
+        let lost = indexed.filter(|(_, recipient)| recipient.would_be_lost() && is_selected(recipient));
+        let (name, indexes) = (self.entry.id, Vec::from_iter(lost.map(|(index, _)| index)));
+        (!indexes.is_empty()).then_some(RecipientSelection { id: name, indexes })
     }
 
     /// Retains the message for these recipients, unless the policy disables retention. Returns whether it is retained.
     async fn retain_undeliverable(&self, lost: Option<RecipientSelection>) -> Result<bool, NotifyError> {
         let Some(lost) = lost else { return Ok(false) };
-        if Retention::of(&self.context.notifier.directory.policy(Read::Fresh).await?).days == 0 {
+        if Retention::from_policy(&self.context.notifier.directory.policy(Read::Fresh).await?).days == 0 {
             return Ok(false);
         }
         if self.queue.retain_undeliverable(lost).await? {
@@ -150,16 +152,16 @@ impl<P: OutboundEnv> SendTask<P> {
         Ok(true)
     }
 
-    async fn addressee(&self, kind: Kind) -> Result<Option<Addressee>, NotifyError> {
-        let (notifier, to) = (&self.context.notifier, &self.entry.message.envelope.dsn_target);
-        let (sender, is_daily) = match to {
+    async fn addressee(&self, kind: DsnKind) -> Result<Option<Addressee>, NotifyError> {
+        let (notifier, target) = (&self.context.notifier, &self.entry.message.envelope.dsn_target);
+        let (sender, is_daily) = match target {
             DsnTarget::Trusted(sender) => (sender, false),
-            DsnTarget::Unverified(sender) if kind == Kind::Failed => (sender, true),
+            DsnTarget::Unverified(sender) if kind == DsnKind::Failed => (sender, true),
             DsnTarget::Unverified(_) | DsnTarget::Nobody => return Ok(None),
         };
-        let (recipients, name, is_daily) = match notifier.resolve_sender(to).await? {
+        let (recipients, name, is_daily) = match notifier.resolve_sender(target).await? {
             Some(recipients) => (recipients, sender.to_string(), is_daily),
-            None if kind != Kind::Failed => return Ok(None),
+            None if kind != DsnKind::Failed => return Ok(None),
             None => match notifier.resolve_postmaster().await {
                 Err(NotifyError::Unresolved(ResolveError::NoPostmaster)) => return Ok(None),
                 recipients => (recipients?, String::new(), true),
@@ -172,48 +174,51 @@ impl<P: OutboundEnv> SendTask<P> {
         }))
     }
 
-    async fn write(
+    async fn compose_dsn(
         &self,
         pending: PendingDsn,
         is_retained: bool,
-        mark: &str,
+        id_suffix: &str,
         to: &Addressee,
         date: InternalDate,
     ) -> Result<Vec<u8>, StoreError> {
-        let OutboundEntry { name, message, row } = &self.entry;
+        let OutboundEntry { id: name, message, row } = &self.entry;
         let listed: Vec<_> = row
             .recipients
             .iter()
-            .filter(|to| pending.reports(to))
+            .filter(|to| pending.lists(to))
             .map(|to| (to, to.mailbox.to_string()))
             .collect();
-        let has = |progress| listed.iter().any(|(to, _)| to.progress == progress);
+        let any_has_progress = |progress| listed.iter().any(|(to, _)| to.progress == progress);
         let until = InternalDate {
-            utc_seconds: i64::try_from(row.since_ms.saturating_add(QUEUED_MS) / 1_000).unwrap_or(i64::MAX),
+            utc_seconds: i64::try_from(row.lifetime_start_ms.saturating_add(QUEUE_LIFETIME_MS) / 1_000)
+                .unwrap_or(i64::MAX),
             ..date
         };
-        let notice = Dsn {
+        let report = Dsn {
             host: self.context.settings.host.as_str(),
             id: &name.delivery.to_string(),
-            id_suffix: mark,
+            id_suffix,
             to: &to.name,
             dsn: &message.envelope.dsn,
             arrived: message.date,
             date,
             action: match pending.kind {
-                Kind::Failed => DsnAction::Failed,
-                Kind::Delayed => DsnAction::Delayed { until },
-                Kind::Relayed => DsnAction::Relayed,
+                DsnKind::Failed => DsnAction::Failed,
+                DsnKind::Delayed => DsnAction::Delayed { until },
+                DsnKind::Relayed => DsnAction::Relayed,
             },
-            recipients: &Vec::from_iter(listed.iter().map(|(to, address)| reported(to, address))),
+            recipients: &Vec::from_iter(listed.iter().map(|(to, address)| to_reported_recipient(to, address))),
             remark: match () {
                 () if is_retained && to.name.is_empty() => Some(
                     "You get one such notice a day: other messages may have failed too. The command \"holdfast queue list \
                      --reason undeliverable\" shows this one and all others that are kept.",
                 ),
                 () if to.is_daily => Some("You get one such notice a day: other messages may have failed too."),
-                () if has(Progress::Expired) => Some("Delivery was tried for five days."),
-                () if has(Progress::Bounced) => Some("An attempt that had already begun may still have delivered it."),
+                () if any_has_progress(Progress::Expired) => Some("Delivery was tried for five days."),
+                () if any_has_progress(Progress::Bounced) => {
+                    Some("An attempt that had already begun may still have delivered it.")
+                }
                 () => None,
             },
         };
@@ -221,27 +226,32 @@ impl<P: OutboundEnv> SendTask<P> {
             self.queue
                 .read(Bytes::new(), message.body)
                 .await?
-                .read_head(notice.original_bytes_needed())
+                .read_head(report.original_bytes_needed())
                 .await
         };
         match read.await {
-            Ok(beginning) => Ok(notice.message(&beginning)),
+            Ok(head) => Ok(report.message(&head)),
             // Every copy is damaged, which is why the message was not sent.
-            Err(StoreError::Damaged(_)) => Ok(notice.message(&[])),
+            Err(StoreError::Damaged(_)) => Ok(report.message(&[])),
             Err(error) => Err(error),
         }
     }
 }
 
-fn reported<'a>(to: &'a OutboundRecipient, address: &'a str) -> ReportedRecipient<'a> {
-    let last = to.last_outcome.as_ref().filter(|_| to.progress != Progress::Bounced);
+fn to_reported_recipient<'a>(recipient: &'a OutboundRecipient, address: &'a str) -> ReportedRecipient<'a> {
+    let last_outcome = recipient
+        .last_outcome
+        .as_ref()
+        .filter(|_| recipient.progress != Progress::Bounced);
     ReportedRecipient {
         address,
-        original: to.dsn.original.as_deref(),
-        has_copy: to.copy() == Some(LocalCopy::InMailbox),
-        status: last.map_or(StatusCode(5, 0, 0), |last| last.status),
-        reason: last.map_or("an administrator removed it from the queue", |last| &last.text),
-        is_reply: last.is_some_and(|last| last.is_reply),
-        remote: last.and_then(|last| last.remote.as_deref()),
+        original: recipient.dsn.original.as_deref(),
+        has_copy: recipient.copy() == Some(LocalCopy::InMailbox),
+        status: last_outcome.map_or(StatusCode(5, 0, 0), |last_outcome| last_outcome.status),
+        reason: last_outcome.map_or("an administrator removed it from the queue", |last_outcome| {
+            &last_outcome.text
+        }),
+        is_reply: last_outcome.is_some_and(|last_outcome| last_outcome.is_reply),
+        remote: last_outcome.and_then(|last_outcome| last_outcome.remote.as_deref()),
     }
 }

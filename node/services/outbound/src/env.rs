@@ -10,7 +10,7 @@ use replication::{GroupClient, Token};
 use tokio::sync::Mutex;
 
 use super::Fitness;
-use super::limits::FIRST_CHECK_AWAITED;
+use super::limits::FIRST_SENDER_CHECK_TIMEOUT;
 use super::message::{Attempt, ClaimedMessage, NotTried};
 use super::sender_view::SenderView;
 use super::smtp_client::SmtpClient;
@@ -33,7 +33,7 @@ pub(super) trait OutboundEnv: Send + Sync + 'static {
 
 /// The environment of a real node.
 pub(super) struct NodeOutboundEnv {
-    local: Arc<NodeContext>,
+    node: Arc<NodeContext>,
     fitness: Fitness,
     directory: Directory,
     client: SmtpClient,
@@ -42,9 +42,9 @@ pub(super) struct NodeOutboundEnv {
 }
 
 impl NodeOutboundEnv {
-    pub(super) fn new(local: Arc<NodeContext>, fitness: Fitness, directory: Directory, client: SmtpClient) -> Self {
+    pub(super) fn new(node: Arc<NodeContext>, fitness: Fitness, directory: Directory, client: SmtpClient) -> Self {
         Self {
-            local,
+            node,
             fitness,
             directory,
             client,
@@ -58,15 +58,17 @@ impl NodeOutboundEnv {
 
     /// Whether this node is a sender that has just started and awaits its first address check. Such a node must not hand its mail
     /// to other nodes, because retries would then come from a different address.
-    fn awaits_check(&self) -> bool {
+    fn awaits_first_check(&self) -> bool {
         let NodeContext {
             config,
             name: node,
             started,
             ..
-        } = &*self.local;
-        let is_sender = config.node(node).is_some_and(|own| own.sender.is_some());
-        is_sender && !self.has_fit_address() && started.elapsed() < FIRST_CHECK_AWAITED
+        } = &*self.node;
+        let is_sender = config
+            .node(node)
+            .is_some_and(|node_config| node_config.sender.is_some());
+        is_sender && !self.has_fit_address() && started.elapsed() < FIRST_SENDER_CHECK_TIMEOUT
     }
 }
 
@@ -76,22 +78,22 @@ impl OutboundEnv for NodeOutboundEnv {
     }
 
     fn can_reach(&self, host: &Host) -> bool {
-        !self.client.is_by_mx(host) || self.has_fit_address()
+        !self.client.is_routed_by_mx(host) || self.has_fit_address()
     }
 
     async fn sender_view(&self) -> Option<SenderView> {
-        let replicator = &self.local.replicator;
+        let replicator = &self.node.replicator;
         let (as_of, undrained) = &mut *self.undrained.lock().await;
         let applied = replicator.local_applied_index(GroupId::SYSTEM);
         if applied.is_none() || applied != *as_of {
             let topology = self.directory.topology(Read::Local).await.ok()??;
-            (*as_of, *undrained) = (applied, undrained_in(&topology));
+            (*as_of, *undrained) = (applied, undrained_nodes(&topology));
         }
         let relays_all = !self.client.has_mx_routes();
-        (relays_all || !self.awaits_check()).then(|| SenderView {
-            node: self.local.id,
-            healthy: &*undrained - &replicator.health().dead,
-            reaches_all: relays_all || self.has_fit_address(),
+        (relays_all || !self.awaits_first_check()).then(|| SenderView {
+            node: self.node.id,
+            healthy_nodes: &*undrained - &replicator.health().dead,
+            can_reach_all_hosts: relays_all || self.has_fit_address(),
         })
     }
 
@@ -100,7 +102,7 @@ impl OutboundEnv for NodeOutboundEnv {
     }
 }
 
-fn undrained_in(topology: &Topology) -> BTreeSet<NodeId> {
+fn undrained_nodes(topology: &Topology) -> BTreeSet<NodeId> {
     let shelves = topology.shelves.iter().filter(|shelf| !shelf.record.drained);
     shelves.map(|shelf| shelf.record.node).collect()
 }

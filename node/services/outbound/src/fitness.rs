@@ -9,18 +9,19 @@ use std::collections::BTreeMap;
 use std::net::{IpAddr, UdpSocket};
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use cluster_config::sending::Sender;
 use cluster_directory::Subject;
 use futures::future::{join, join_all};
 use hickory_proto::rr::{Name, RData, RecordType};
 use membership::context::NodeContext;
-use net::resolver::{LookupError, Resolver, text_of};
+use net::resolver::{LookupError, Resolver, name_to_string};
 use node_base::events::EventKind;
 use node_base::worker::Worker;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-use crate::fitness::limits::{FIT_SENDERS_EVERY, UNFIT_SENDERS_EVERY};
+use crate::fitness::limits::{SENDER_CHECK_INTERVAL, UNFIT_SENDER_CHECK_INTERVAL};
 
 /// The check result for one address. The strings say what to fix.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,14 +55,15 @@ impl Fitness {
     }
 
     /// Stores the result of a check. Returns the verdict if it has changed.
-    fn update(&self, address: IpAddr, found: Verdict) -> Option<Verdict> {
-        let is_changed = match (self.0.borrow().get(&address), &found) {
+    fn update(&self, address: IpAddr, verdict: Verdict) -> Option<Verdict> {
+        let is_changed = match (self.0.borrow().get(&address), &verdict) {
             (Some(_), Verdict::Unknown(_)) => false,
-            (old, _) => old != Some(&found),
+            (old, _) => old != Some(&verdict),
         };
         is_changed.then(|| {
-            self.0.send_modify(|all| drop(all.insert(address, found.clone())));
-            found
+            self.0
+                .send_modify(|verdicts| drop(verdicts.insert(address, verdict.clone())));
+            verdict
         })
     }
 }
@@ -70,19 +72,21 @@ impl Verdict {
     fn problem(&self, node: &str, address: IpAddr) -> Option<String> {
         match self {
             Self::Fit => None,
-            Self::Unfit(why) | Self::Unknown(why) => Some(format!("node {node} sends no mail from {address}: {why}")),
+            Self::Unfit(reason) | Self::Unknown(reason) => {
+                Some(format!("node {node} sends no mail from {address}: {reason}"))
+            }
         }
     }
 
     /// Derives the verdict. `names` are the names in the PTR records; `addresses` are the addresses of the HELO name.
-    fn of(
+    fn from_lookups(
         sender: &Sender,
         names: Result<Vec<String>, LookupError>,
         addresses: Result<Vec<IpAddr>, LookupError>,
     ) -> Self {
         let ptr = names.map(|names| sender.ptr_problem(&names));
         match (ptr, addresses.map(|addresses| sender.helo_problem(&addresses))) {
-            (Ok(Some(flaw)), _) | (_, Ok(Some(flaw))) => Self::Unfit(flaw),
+            (Ok(Some(problem)), _) | (_, Ok(Some(problem))) => Self::Unfit(problem),
             (Err(error), _) | (_, Err(error)) => Self::Unknown(error.to_string()),
             (Ok(None), Ok(None)) => Self::Fit,
         }
@@ -92,31 +96,40 @@ impl Verdict {
 /// The worker that checks the addresses of a sender.
 pub struct SenderCheck {
     /// The node that runs the checks.
-    pub local: Arc<NodeContext>,
+    pub node: Arc<NodeContext>,
     /// Receives the results.
     pub fitness: Fitness,
     /// Looks up the PTR records of a sender's address and the addresses of its HELO name.
     pub resolver: Resolver,
 }
 
+#[async_trait]
 impl Worker for SenderCheck {
     const NAME: &'static str = "sender-check";
 
     async fn work(&self) {
-        let NodeContext { config, name: node, .. } = &*self.local;
+        let NodeContext { config, name: node, .. } = &*self.node;
         let fitness = &self.fitness;
-        let senders = config.node(node).map(|own| own.senders()).unwrap_or_default();
+        let senders = config
+            .node(node)
+            .map(|node_config| node_config.senders())
+            .unwrap_or_default();
         while !senders.is_empty() {
             let verdicts = join_all(senders.iter().map(|sender| self.check(sender))).await;
-            for (sender, found) in senders.iter().zip(verdicts) {
-                let changed = fitness.update(sender.local, found);
+            for (sender, new_verdict) in senders.iter().zip(verdicts) {
+                let changed = fitness.update(sender.local, new_verdict);
                 if let Some(text) = changed.and_then(|verdict| verdict.problem(node, sender.local)) {
-                    let this = Subject::Node(self.local.id);
-                    self.local.journal.record(EventKind::SenderUnfit, this, text);
+                    let subject = Subject::Node(self.node.id);
+                    self.node.journal.record(EventKind::SenderUnfit, subject, text);
                 }
             }
             let is_fit = fitness.addresses().len() == senders.len();
-            sleep(if is_fit { FIT_SENDERS_EVERY } else { UNFIT_SENDERS_EVERY }).await;
+            sleep(if is_fit {
+                SENDER_CHECK_INTERVAL
+            } else {
+                UNFIT_SENDER_CHECK_INTERVAL
+            })
+            .await;
         }
     }
 }
@@ -126,30 +139,30 @@ impl SenderCheck {
         if UdpSocket::bind((sender.local, 0)).is_err_and(|error| error.kind() == std::io::ErrorKind::AddrNotAvailable) {
             return Verdict::Unfit("its machine does not have this address".to_owned());
         }
-        let reverse = text_of(&Name::from(sender.public));
+        let reverse_name = name_to_string(&Name::from(sender.public));
         let kind = if sender.public.is_ipv4() {
             RecordType::A
         } else {
             RecordType::AAAA
         };
         let (names, addresses) = join(
-            self.resolver.lookup(&reverse, RecordType::PTR),
+            self.resolver.lookup(&reverse_name, RecordType::PTR),
             self.resolver.lookup(sender.helo.as_str(), kind),
         )
         .await;
         let name = |record: &RData| match record {
-            RData::PTR(name) => Some(text_of(name)),
+            RData::PTR(name) => Some(name_to_string(name)),
             _ => None,
         };
         let names = names.map(|answer| answer.records.iter().filter_map(name).collect());
-        Verdict::of(sender, names, addresses.map(|answer| answer.addresses().collect()))
+        Verdict::from_lookups(sender, names, addresses.map(|answer| answer.addresses().collect()))
     }
 }
 
 #[cfg(test)]
 impl Fitness {
     /// Returns a `Fitness` in which all these addresses are fit.
-    pub fn of(addresses: &[IpAddr]) -> Self {
+    pub fn with_fit_addresses(addresses: &[IpAddr]) -> Self {
         let fit = addresses.iter().map(|address| (*address, Verdict::Fit));
         Self(watch::Sender::new(fit.collect()))
     }
@@ -170,11 +183,11 @@ mod tests {
             public: address,
             helo: domain("out.a.org"),
         };
-        let silence = || LookupError::Bogus {
+        let lookup_error = || LookupError::Bogus {
             name: "a.org".to_owned(),
             kind: RecordType::A,
         };
-        let fitness = Fitness::of(&[]);
+        let fitness = Fitness::with_fit_addresses(&[]);
         // The checks run in sequence. `None` stands for a resolver failure.
         for (names, addresses, problem) in [
             (None, Some(address), Some("bogus")),
@@ -200,12 +213,15 @@ mod tests {
             (Some(&["pool.b.org", "out.a.org"]), Some(address), None),
         ] {
             let names = names.map(|names| names.iter().map(ToString::to_string).collect());
-            let addresses = addresses.map(|one| vec![one]).ok_or_else(silence);
-            fitness.update(address, Verdict::of(&sender, names.ok_or_else(silence), addresses));
-            let told = fitness.problems("n1").concat();
-            assert!(told.contains(problem.unwrap_or_default()), "{told}");
+            let addresses = addresses.map(|one| vec![one]).ok_or_else(lookup_error);
+            fitness.update(
+                address,
+                Verdict::from_lookups(&sender, names.ok_or_else(lookup_error), addresses),
+            );
+            let problems = fitness.problems("n1").concat();
+            assert!(problems.contains(problem.unwrap_or_default()), "{problems}");
             assert_eq!(
-                (fitness.addresses() == [address], told.is_empty()),
+                (fitness.addresses() == [address], problems.is_empty()),
                 (problem.is_none(), problem.is_none())
             );
         }

@@ -31,7 +31,7 @@ pub struct ClaimedMessage {
     pub(crate) content: Arc<dyn Content>,
     /// When the claim expires. The time can move forward or backward. After it has passed, the client writes nothing that would
     /// complete a message.
-    pub(crate) claim: watch::Receiver<Instant>,
+    pub(crate) claim_expiry: watch::Receiver<Instant>,
 }
 
 /// The bytes of a message.

@@ -25,13 +25,14 @@ use super::claims::{ClaimGuard, Claims};
 use super::context::OutboundContext;
 use super::env::OutboundEnv;
 use super::limits::{
-    ASKED_AGAIN_AFTER, GATHER_FOR, RECIPIENTS_PER_CLAIM, RENEW_EVERY, REPLIES_END_WITHIN, SETTLED_FIRST_FOR, SLEEP_MAX,
+    BATCH_WINDOW, CLAIM_RENEWAL_INTERVAL, CLAIM_RETRY_DELAY, RECIPIENTS_PER_CLAIM, SETTLE_GRACE_PERIOD,
+    SHUTDOWN_REPLY_TIMEOUT, SLEEP_MAX,
 };
 use super::send_task::SendTask;
 use super::sender_view::{NextClaim, SenderView};
 
 /// The result of a send task: the settlement for the group, and the claim that it settles.
-type Outcome = (Settlement, ClaimGuard);
+type SendOutcome = (Settlement, ClaimGuard);
 
 /// Claims, renews and settles the rows of one group's outbound queue.
 pub(super) struct QueueRunner<P> {
@@ -44,7 +45,7 @@ pub(super) struct QueueRunner<P> {
 /// The running send tasks, and the channel for their outcomes. The shared semaphore limits both.
 struct SendTasks {
     tasks: JoinSet<()>,
-    outcomes: mpsc::UnboundedSender<Outcome>,
+    outcomes: mpsc::UnboundedSender<SendOutcome>,
 }
 
 impl<P: OutboundEnv> QueueRunner<P> {
@@ -59,8 +60,8 @@ impl<P: OutboundEnv> QueueRunner<P> {
 
     /// Runs until the node stops.
     pub(super) async fn run(self, mut view: watch::Receiver<SenderView>) {
-        let (outcomes, to_settle) = mpsc::unbounded_channel();
-        let working = async {
+        let (outcomes, outcome_rx) = mpsc::unbounded_channel();
+        let claim_and_renew = async {
             let tasks = JoinSet::new();
             let mut sends = SendTasks { tasks, outcomes };
             tokio::select! {
@@ -71,36 +72,36 @@ impl<P: OutboundEnv> QueueRunner<P> {
             }
             self.claims.expire_all();
             let replies = async { while sends.tasks.join_next().await.is_some() {} };
-            let _ = timeout(REPLIES_END_WITHIN, replies).await;
+            let _ = timeout(SHUTDOWN_REPLY_TIMEOUT, replies).await;
             sends.tasks.shutdown().await;
         };
-        tokio::join!(working, self.settle_loop(to_settle));
-        let own = view.borrow().node;
+        tokio::join!(claim_and_renew, self.settle_loop(outcome_rx));
+        let node_id = view.borrow().node;
         if self.has_claimed.load(Ordering::Relaxed)
-            && let Err(error) = self.queue.release_claims(own).await
+            && let Err(error) = self.queue.release_claims(node_id).await
         {
             self.log_error(&error, "failed to release the claims, they will expire");
         }
     }
 
     async fn claim_loop(&self, view: &mut watch::Receiver<SenderView>, sends: &mut SendTasks) {
-        let mut feed = self.retry_forever(|| self.begin(view)).await;
+        let mut feed = self.retry_forever(|| self.initialize(view)).await;
         loop {
             if let Err(error) = self.claim_or_wait(view, &mut feed, sends).await {
                 self.log_error(&error, "failed to claim, waiting for the group");
                 self.retry_forever(|| self.queue.catch_up()).await;
-                sleep(SETTLED_FIRST_FOR).await;
-                feed = self.retry_forever(|| self.queue.follow()).await;
+                sleep(SETTLE_GRACE_PERIOD).await;
+                feed = self.retry_forever(|| self.queue.subscribe()).await;
             }
         }
     }
 
     /// Subscribes to the queue, and releases any claims that this node holds at startup, because they belong to a previous
     /// process.
-    async fn begin(&self, view: &watch::Receiver<SenderView>) -> Result<OutboundFeed, StoreError> {
-        let (feed, own) = (self.queue.follow().await?, view.borrow().node);
-        if feed.summary().sub_queue(SubQueue::ClaimedBy(own)).is_some() {
-            self.queue.release_claims(own).await?;
+    async fn initialize(&self, view: &watch::Receiver<SenderView>) -> Result<OutboundFeed, StoreError> {
+        let (feed, node_id) = (self.queue.subscribe().await?, view.borrow().node);
+        if feed.summary().sub_queue(SubQueue::ClaimedBy(node_id)).is_some() {
+            self.queue.release_claims(node_id).await?;
         }
         Ok(feed)
     }
@@ -115,16 +116,16 @@ impl<P: OutboundEnv> QueueRunner<P> {
         if feed.changed().now_or_never() == Some(false) {
             self.queue.refresh(feed).await?;
         }
-        let now = view.borrow_and_update().clone();
-        let is_whole = match self.next_claim(&now, feed) {
-            Some((due, Duration::ZERO)) => return self.claim(&now, due, feed, sends).await,
+        let current_view = view.borrow_and_update().clone();
+        let is_feed_complete = match self.next_claim(&current_view, feed) {
+            Some((due_claim, Duration::ZERO)) => return self.claim(&current_view, due_claim, feed, sends).await,
             next => tokio::select! {
-                is_whole = feed.changed() => is_whole,
+                is_feed_complete = feed.changed() => is_feed_complete,
                 Ok(()) = view.changed() => true,
                 () = sleep(next.map_or(SLEEP_MAX, |(_, wait)| wait.min(SLEEP_MAX))), if next.is_some() => true,
             },
         };
-        if !is_whole {
+        if !is_feed_complete {
             self.queue.refresh(feed).await?;
         }
         Ok(())
@@ -141,7 +142,7 @@ impl<P: OutboundEnv> QueueRunner<P> {
     async fn claim(
         &self,
         view: &SenderView,
-        due: NextClaim,
+        due_claim: NextClaim,
         feed: &mut OutboundFeed,
         sends: &mut SendTasks,
     ) -> Result<(), StoreError> {
@@ -154,50 +155,50 @@ impl<P: OutboundEnv> QueueRunner<P> {
         let mut permits = permits.expect("the semaphore is never closed");
         let claim = ClaimOutbound {
             node: view.node,
-            sub_queue: due.lane,
-            is_failover: due.is_takeover,
+            sub_queue: due_claim.sub_queue,
+            is_failover: due_claim.is_takeover,
             recipients_max: RECIPIENTS_PER_CLAIM,
         };
         self.has_claimed.store(true, Ordering::Relaxed);
-        let asked_at = Instant::now();
-        let (granted, entries) = self.queue.claim(claim, feed).await?;
+        let requested_at = Instant::now();
+        let (grant_index, entries) = self.queue.claim(claim, feed).await?;
         let is_empty = entries.is_empty();
         while sends.tasks.try_join_next().is_some() {}
         for entry in entries {
-            let held = self.claims.hold(
-                (entry.name, granted),
-                asked_at,
+            let claim_guard = self.claims.hold(
+                (entry.id, grant_index),
+                requested_at,
                 permits.split(entry.row.recipients.len()),
             );
             let task = SendTask {
                 context: self.context.clone(),
                 queue: self.queue.clone(),
                 node: view.node,
-                lane: due.lane,
+                sub_queue: due_claim.sub_queue,
                 entry,
             };
             let outcomes = sends.outcomes.clone();
             // After a panic the claim is no longer renewed, so the row is retried when the claim expires.
             sends
                 .tasks
-                .spawn(async move { drop(outcomes.send((task.run(&held).await, held))) });
+                .spawn(async move { drop(outcomes.send((task.run(&claim_guard).await, claim_guard))) });
         }
         drop(permits);
         let is_due = self
             .next_claim(view, feed)
-            .is_some_and(|(next, wait)| next.lane == due.lane && wait.is_zero());
+            .is_some_and(|(next, wait)| next.sub_queue == due_claim.sub_queue && wait.is_zero());
         match (is_due, is_empty) {
             (true, false) => {}
             // The clock of this node is ahead of the leader's.
-            (true, true) => sleep(ASKED_AGAIN_AFTER).await,
-            (false, _) => sleep_until(asked_at + GATHER_FOR).await,
+            (true, true) => sleep(CLAIM_RETRY_DELAY).await,
+            (false, _) => sleep_until(requested_at + BATCH_WINDOW).await,
         }
         Ok(())
     }
 
     async fn renew_loop(&self) {
         loop {
-            sleep(RENEW_EVERY).await;
+            sleep(CLAIM_RENEWAL_INTERVAL).await;
             if let Err(error) = self.renew().await {
                 self.log_error(&error, "failed to renew the claims");
             }
@@ -205,16 +206,16 @@ impl<P: OutboundEnv> QueueRunner<P> {
     }
 
     async fn renew(&self) -> Result<(), StoreError> {
-        for names in self
+        for claim_ids in self
             .claims
             .due_for_renewal(Instant::now())
             .chunks(OUTBOUND_ROWS_PER_COMMAND)
         {
-            let asked_at = Instant::now();
-            for (name, is_renewed) in names.iter().zip(self.queue.renew(names.to_vec()).await?) {
+            let requested_at = Instant::now();
+            for (claim_id, is_renewed) in claim_ids.iter().zip(self.queue.renew(claim_ids.to_vec()).await?) {
                 match is_renewed {
-                    true => self.claims.renewed(name, asked_at),
-                    false => self.claims.expire(name),
+                    true => self.claims.record_renewal(claim_id, requested_at),
+                    false => self.claims.expire(claim_id),
                 }
             }
         }
@@ -222,31 +223,31 @@ impl<P: OutboundEnv> QueueRunner<P> {
     }
 
     /// Commits the outcomes of send tasks. Returns when no send task is left and all outcomes are committed.
-    async fn settle_loop(&self, mut outcomes: mpsc::UnboundedReceiver<Outcome>) {
-        let mut waiting = VecDeque::new();
+    async fn settle_loop(&self, mut outcomes: mpsc::UnboundedReceiver<SendOutcome>) {
+        let mut pending = VecDeque::new();
         loop {
-            if waiting.is_empty() {
+            if pending.is_empty() {
                 let Some(first) = outcomes.recv().await else { return };
-                waiting.push_back(first);
+                pending.push_back(first);
             }
-            waiting.extend(std::iter::from_fn(|| outcomes.try_recv().ok()));
-            let (batch, _held): (Vec<_>, Vec<_>) = waiting.drain(..batch_len(&waiting)).unzip();
-            let asked_at = Instant::now();
+            pending.extend(std::iter::from_fn(|| outcomes.try_recv().ok()));
+            let (batch, _claim_guards): (Vec<_>, Vec<_>) = pending.drain(..batch_len(&pending)).unzip();
+            let requested_at = Instant::now();
             self.retry_forever(|| self.queue.settle(batch.clone())).await;
-            if waiting.is_empty() {
-                sleep_until(asked_at + GATHER_FOR).await;
+            if pending.is_empty() {
+                sleep_until(requested_at + BATCH_WINDOW).await;
             }
         }
     }
 
     /// Retries `request` until the group responds.
-    async fn retry_forever<T, F: Future<Output = Result<T, StoreError>>>(&self, ask: impl Fn() -> F) -> T {
+    async fn retry_forever<T, F: Future<Output = Result<T, StoreError>>>(&self, request: impl Fn() -> F) -> T {
         loop {
-            match ask().await {
+            match request().await {
                 Ok(answer) => return answer,
                 Err(error) => self.log_error(&error, "request to the group failed, will retry"),
             }
-            sleep(ASKED_AGAIN_AFTER).await;
+            sleep(CLAIM_RETRY_DELAY).await;
         }
     }
 
@@ -256,9 +257,9 @@ impl<P: OutboundEnv> QueueRunner<P> {
 }
 
 /// Returns how many outcomes from the front of the queue fit into one log entry.
-fn batch_len(outcomes: &VecDeque<Outcome>) -> usize {
+fn batch_len(outcomes: &VecDeque<SendOutcome>) -> usize {
     let mut recipients = 0;
-    let fits = |(settlement, _): &&Outcome| {
+    let fits = |(settlement, _): &&SendOutcome| {
         recipients += settlement.results.len().max(1);
         recipients <= OUTBOUND_ROWS_PER_COMMAND
     };

@@ -7,12 +7,12 @@ use delivery::log::{AttemptResult, DeliveryRecord, LoggedOutcome};
 use mail_model::{DOMAIN_BYTES_MAX, Host, NodeId, ReversePath, StatusCode};
 use mailstore::command::{RecipientResult, Settlement, Verdict};
 use mailstore::front::OutboundQueue;
-use mailstore::limits::LAST_WORDS_BYTES_MAX;
+use mailstore::limits::REMOTE_REPLY_BYTES_MAX;
 use mailstore::query::OutboundEntry;
 use mailstore::record::{ClaimPurpose, Originator, OutboundRecipient, RemoteOutcome, SubQueue};
 
 use super::claims::ClaimGuard;
-use super::content::{Queued, stored_body};
+use super::content::{QueuedContent, stored_body};
 use super::context::OutboundContext;
 use super::env::OutboundEnv;
 use super::message::{Attempt, ClaimedMessage, NotTried, Protection};
@@ -26,46 +26,51 @@ pub(super) struct SendTask<P> {
     pub(super) queue: OutboundQueue,
     pub(super) node: NodeId,
     /// The sub-queue from which the row was claimed.
-    pub(super) lane: SubQueue,
+    pub(super) sub_queue: SubQueue,
     pub(super) entry: OutboundEntry,
 }
 
 impl<P: OutboundEnv> SendTask<P> {
-    pub(super) async fn run(self, held: &ClaimGuard) -> Settlement {
+    pub(super) async fn run(self, claim_guard: &ClaimGuard) -> Settlement {
         let row = &self.entry.row;
-        let has_pending_dsn = row.recipients.iter().any(|to| to.pending_dsn.is_some());
+        let has_pending_dsn = row.recipients.iter().any(|recipient| recipient.pending_dsn.is_some());
         // Boxed, so that the thousands of tasks that wait for a connection stay small.
         let sent_dsns = if has_pending_dsn {
             Box::pin(self.send_dsns()).await
         } else {
             Vec::new()
         };
-        let host = row.waiting().next().map(|(_, to)| to.mailbox.host());
-        let reaches = host.is_none_or(|host| self.context.env.can_reach(host));
+        let host = row
+            .pending_recipients()
+            .next()
+            .map(|(_, recipient)| recipient.mailbox.host());
+        let is_reachable = host.is_none_or(|host| self.context.env.can_reach(host));
         let attempts = match host.filter(|_| self.purpose() != ClaimPurpose::DsnsOnly) {
-            Some(host) if reaches => self.context.env.send(self.claimed_message(host, held)).await,
+            Some(host) if is_reachable => self.context.env.send(self.claimed_message(host, claim_guard)).await,
             // No sender node has claimed the row. Recording an attempt makes that visible in the queue and triggers DSNs.
-            Some(_) if self.lane == SubQueue::AnySender => Ok(row.waiting().map(|_| without_sender()).collect()),
+            Some(_) if self.sub_queue == SubQueue::AnySender => {
+                Ok(row.pending_recipients().map(|_| no_sender_attempt()).collect())
+            }
             Some(_) | None => Ok(Vec::new()),
         };
-        let pause = attempts
+        let retry_delay = attempts
             .as_ref()
             .err()
             .map(|NotTried { retry_after }| retry_after.as_millis());
-        let results = row
-            .waiting()
-            .zip(attempts.unwrap_or_default())
-            .map(|((index, to), attempt)| {
-                self.record(to, &attempt);
-                result(index, attempt)
-            });
+        let results =
+            row.pending_recipients()
+                .zip(attempts.unwrap_or_default())
+                .map(|((index, recipient), attempt)| {
+                    self.record_attempt(recipient, &attempt);
+                    to_recipient_result(index, attempt)
+                });
         Settlement {
-            name: held.name.0,
-            claim: held.name.1,
-            node: reaches.then_some(self.node),
+            id: claim_guard.id.0,
+            claim: claim_guard.id.1,
+            node: is_reachable.then_some(self.node),
             completed_dsns: sent_dsns,
             results: results.collect(),
-            retry_delay_ms: pause.unwrap_or(0).try_into().unwrap_or(u32::MAX),
+            retry_delay_ms: retry_delay.unwrap_or(0).try_into().unwrap_or(u32::MAX),
         }
     }
 
@@ -76,7 +81,7 @@ impl<P: OutboundEnv> SendTask<P> {
             .map_or(ClaimPurpose::DsnsOnly, |claim| claim.purpose)
     }
 
-    fn claimed_message(&self, host: &Host, held: &ClaimGuard) -> ClaimedMessage {
+    fn claimed_message(&self, host: &Host, claim_guard: &ClaimGuard) -> ClaimedMessage {
         let OutboundEntry { message, row, .. } = &self.entry;
         let envelope = &message.envelope;
         ClaimedMessage {
@@ -84,25 +89,25 @@ impl<P: OutboundEnv> SendTask<P> {
             sender: envelope.sender.clone(),
             dsn: envelope.dsn.clone(),
             recipients: row
-                .waiting()
-                .map(|(_, to)| (to.mailbox.clone(), to.dsn.clone()))
+                .pending_recipients()
+                .map(|(_, recipient)| (recipient.mailbox.clone(), recipient.dsn.clone()))
                 .collect(),
             is_utf8: envelope.is_utf8,
             bytes: message.bytes,
-            content: Arc::new(Queued {
+            content: Arc::new(QueuedContent {
                 prefix: Bytes::copy_from_slice(&envelope.prefix),
                 body: stored_body(self.queue.clone(), message.body),
                 is_forwarded: matches!(envelope.originator, Originator::Forwarding(_)),
                 is_utf8: envelope.is_utf8,
                 dkim: self.context.notifier.dkim.clone(),
             }),
-            claim: held.end(),
+            claim_expiry: claim_guard.subscribe_expiry(),
         }
     }
 
     /// Counts an attempt in the metrics, and writes its line to the delivery log.
-    fn record(&self, to: &OutboundRecipient, attempt: &Attempt) {
-        let OutboundEntry { name, message, row } = &self.entry;
+    fn record_attempt(&self, recipient: &OutboundRecipient, attempt: &Attempt) {
+        let OutboundEntry { id: name, message, row } = &self.entry;
         let result = match attempt.verdict {
             Verdict::Sent { .. } => AttemptResult::Sent,
             Verdict::Deferred if self.purpose() == ClaimPurpose::LastAttempt => AttemptResult::Expired,
@@ -123,7 +128,7 @@ impl<P: OutboundEnv> SendTask<P> {
                 ReversePath::Null => String::new(),
                 ReversePath::Mailbox(sender) => sender.to_string(),
             },
-            recipient: to.mailbox.to_string(),
+            recipient: recipient.mailbox.to_string(),
             accounts: Vec::new(),
             message_id: message.message_id.clone(),
             bytes: message.bytes,
@@ -139,7 +144,7 @@ impl<P: OutboundEnv> SendTask<P> {
     }
 }
 
-fn without_sender() -> Attempt {
+fn no_sender_attempt() -> Attempt {
     Attempt {
         verdict: Verdict::Deferred,
         status: StatusCode(4, 3, 5),
@@ -150,8 +155,8 @@ fn without_sender() -> Attempt {
 }
 
 /// Converts an attempt to the form that the queue stores.
-fn result(recipient: u16, attempt: Attempt) -> RecipientResult {
-    let clipped = |mut text: String, bytes_max| {
+fn to_recipient_result(recipient: u16, attempt: Attempt) -> RecipientResult {
+    let truncate_to = |mut text: String, bytes_max| {
         text.truncate(text.floor_char_boundary(bytes_max));
         text
     };
@@ -160,9 +165,9 @@ fn result(recipient: u16, attempt: Attempt) -> RecipientResult {
         verdict: attempt.verdict,
         outcome: RemoteOutcome {
             status: attempt.status,
-            text: clipped(attempt.text, LAST_WORDS_BYTES_MAX),
+            text: truncate_to(attempt.text, REMOTE_REPLY_BYTES_MAX),
             is_reply: attempt.is_reply,
-            remote: attempt.remote.map(|remote| clipped(remote.name, DOMAIN_BYTES_MAX)),
+            remote: attempt.remote.map(|remote| truncate_to(remote.name, DOMAIN_BYTES_MAX)),
         },
     }
 }

@@ -7,22 +7,22 @@ use std::collections::BTreeSet;
 use mail_model::NodeId;
 use mailstore::record::{OutboundSummary, SubQueue, SubQueueSummary};
 
-use super::limits::{DRAINED_WAITS_MS, STALLED_AFTER_MS, TAKEN_OVER_AFTER_MS};
+use super::limits::{DRAINED_CLAIM_DELAY_MS, STALLED_TAKEOVER_DELAY_MS, TAKEOVER_DELAY_MS};
 
 /// Which nodes can send, as this node sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct SenderView {
     pub(super) node: NodeId,
     /// The nodes of the cluster that respond and are not drained.
-    pub(super) healthy: BTreeSet<NodeId>,
+    pub(super) healthy_nodes: BTreeSet<NodeId>,
     /// Whether this node can send to every host: it has a fit address, or a smarthost relays all mail.
-    pub(super) reaches_all: bool,
+    pub(super) can_reach_all_hosts: bool,
 }
 
 /// The next claim of this node in a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct NextClaim {
-    pub(super) lane: SubQueue,
+    pub(super) sub_queue: SubQueue,
     /// Whether the sub-queue is assigned to another node.
     pub(super) is_takeover: bool,
     /// When the claim is due, in milliseconds since 1970.
@@ -32,30 +32,32 @@ pub(super) struct NextClaim {
 impl SenderView {
     /// Returns the claim that is due first, or `None` if no mail is queued.
     pub(super) fn next_claim(&self, queue: &OutboundSummary) -> Option<NextClaim> {
-        let claims = queue.sub_queues.iter().map(|lane| self.claim_for(lane));
+        let claims = queue.sub_queues.iter().map(|summary| self.claim_for(summary));
         claims.min_by_key(|claim| claim.due_ms)
     }
 
     fn claim_for(&self, summary: &SubQueueSummary) -> NextClaim {
-        let (lane, first_ms) = (summary.sub_queue, summary.first_ms);
-        let stalled_ms = first_ms.max(summary.served_ms).saturating_add(STALLED_AFTER_MS);
-        let (is_takeover, due_ms) = match lane {
+        let (sub_queue, first_ms) = (summary.sub_queue, summary.earliest_due_ms);
+        let stalled_ms = first_ms
+            .max(summary.served_ms)
+            .saturating_add(STALLED_TAKEOVER_DELAY_MS);
+        let (is_takeover, due_ms) = match sub_queue {
             SubQueue::For(node) if node == self.node => (false, first_ms),
-            SubQueue::For(node) if self.healthy.contains(&node) => (true, stalled_ms),
-            SubQueue::For(_) => (true, first_ms.saturating_add(TAKEN_OVER_AFTER_MS)),
-            SubQueue::AnySender if self.reaches_all => (false, first_ms),
+            SubQueue::For(node) if self.healthy_nodes.contains(&node) => (true, stalled_ms),
+            SubQueue::For(_) => (true, first_ms.saturating_add(TAKEOVER_DELAY_MS)),
+            SubQueue::AnySender if self.can_reach_all_hosts => (false, first_ms),
             SubQueue::AnySender => (true, stalled_ms),
             SubQueue::ClaimedBy(node) => (node != self.node, first_ms),
         };
-        let waits_ms = if self.healthy.contains(&self.node) {
+        let extra_delay_ms = if self.healthy_nodes.contains(&self.node) {
             0
         } else {
-            DRAINED_WAITS_MS
+            DRAINED_CLAIM_DELAY_MS
         };
         NextClaim {
-            lane,
+            sub_queue,
             is_takeover,
-            due_ms: due_ms.saturating_add(waits_ms),
+            due_ms: due_ms.saturating_add(extra_delay_ms),
         }
     }
 }
@@ -67,29 +69,34 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lane_stays_with_its_node_while_it_is_healthy_and_active() {
+    fn sub_queue_stays_with_its_node_while_it_is_healthy_and_active() {
         let (first_ms, served_ms) = (1_000, 5_000);
-        for (lane, well, reaches_all, due_ms) in [
+        for (sub_queue, healthy_nodes, reaches_all, due_ms) in [
             (SubQueue::For(N1), &[N1, N2][..], false, first_ms),
-            (SubQueue::For(N1), &[N2], true, first_ms + DRAINED_WAITS_MS),
-            (SubQueue::For(N2), &[N1, N2], true, served_ms + STALLED_AFTER_MS),
-            (SubQueue::For(N2), &[N1], false, first_ms + TAKEN_OVER_AFTER_MS),
+            (SubQueue::For(N1), &[N2], true, first_ms + DRAINED_CLAIM_DELAY_MS),
+            (
+                SubQueue::For(N2),
+                &[N1, N2],
+                true,
+                served_ms + STALLED_TAKEOVER_DELAY_MS,
+            ),
+            (SubQueue::For(N2), &[N1], false, first_ms + TAKEOVER_DELAY_MS),
             (SubQueue::AnySender, &[N1], true, first_ms),
-            (SubQueue::AnySender, &[N1], false, served_ms + STALLED_AFTER_MS),
+            (SubQueue::AnySender, &[N1], false, served_ms + STALLED_TAKEOVER_DELAY_MS),
             (SubQueue::ClaimedBy(N2), &[N1, N2], false, first_ms),
         ] {
             let view = SenderView {
                 node: N1,
-                healthy: well.iter().copied().collect(),
-                reaches_all,
+                healthy_nodes: healthy_nodes.iter().copied().collect(),
+                can_reach_all_hosts: reaches_all,
             };
             let summary = SubQueueSummary {
-                sub_queue: lane,
+                sub_queue,
                 rows: 1,
-                first_ms,
+                earliest_due_ms: first_ms,
                 served_ms,
             };
-            assert_eq!(view.claim_for(&summary).due_ms, due_ms, "{lane:?} {view:?}");
+            assert_eq!(view.claim_for(&summary).due_ms, due_ms, "{sub_queue:?} {view:?}");
         }
     }
 }

@@ -32,29 +32,32 @@ impl Session {
                 self.exchange = Some(exchange);
                 Ok(self.pump.machine.challenge(&challenge)?)
             }
-            Outcome::Ended(checked) => self.end_log_in(checked).await,
+            Outcome::Ended(login_result) => self.finish_login(login_result).await,
             Outcome::Malformed(_) => Ok(self.pump.machine.reject_response()?),
         }
     }
 
     pub(super) async fn auth(&mut self, credentials: &PlainCredentials) -> Result<(), End> {
-        let checked = self.login_client().log_in(credentials).await;
-        self.end_log_in(checked).await
+        let login_result = self.login_client().log_in(credentials).await;
+        self.finish_login(login_result).await
     }
 
-    async fn end_log_in(&mut self, checked: Result<Admitted, LoginError>) -> Result<(), End> {
-        match self.open(checked).await {
-            Ok((locked, listed, pass)) => {
+    async fn finish_login(&mut self, login_result: Result<Admitted, LoginError>) -> Result<(), End> {
+        match self.open_maildrop(login_result).await {
+            Ok((locked, listing, pass)) => {
                 self.maildrop = Some(locked);
                 self.pump.channel.admit(pass);
-                Ok(self.pump.machine.log_in(listed)?)
+                Ok(self.pump.machine.log_in(listing)?)
             }
             Err(refusal) => Ok(self.pump.machine.refuse(refusal)?),
         }
     }
 
-    async fn open(&self, checked: Result<Admitted, LoginError>) -> Result<(LockedMaildrop, Maildrop, Pass), Refusal> {
-        let (user, pass) = checked.map_err(|error| match error {
+    async fn open_maildrop(
+        &self,
+        login_result: Result<Admitted, LoginError>,
+    ) -> Result<(LockedMaildrop, Maildrop, Pass), Refusal> {
+        let (user, pass) = login_result.map_err(|error| match error {
             LoginError::TooManyConnections => Refusal::TooManyConnections,
             LoginError::Denied => Refusal::Credentials,
             LoginError::BadToken(_) => Refusal::Token,
@@ -69,7 +72,7 @@ impl Session {
         let account = self.context.store.account(user.account, user.group);
         let locked = LockedMaildrop::open(account).await.map_err(|error| refusal(&error))?;
         match list(&locked) {
-            Ok(listed) => Ok((locked, listed, pass)),
+            Ok(listing) => Ok((locked, listing, pass)),
             Err(error) => {
                 tracing::error!(account = %locked.account.id(), %error, "failed to list a maildrop");
                 locked.release().await;
@@ -90,9 +93,9 @@ fn refusal(error: &StoreError) -> Refusal {
 }
 
 fn list(locked: &LockedMaildrop) -> Result<Maildrop, pop3_wire::InvalidUidl> {
-    let mut listed = Maildrop::new();
+    let mut listing = Maildrop::new();
     for item in locked.maildrop().items() {
-        listed.push(u64::from(item.size), &item.uidl)?;
+        listing.push(u64::from(item.size), &item.uidl)?;
     }
-    Ok(listed)
+    Ok(listing)
 }

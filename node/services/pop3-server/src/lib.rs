@@ -22,12 +22,15 @@ mod tests;
 
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use net::connection::Connection;
 use session::Session;
 
 pub use self::context::Pop3Context;
 
 /// Serves POP3 to one client until it quits, disconnects or times out, or the node stops.
-pub async fn serve(connection: Connection, context: Arc<Pop3Context>) {
-    Session::new(connection, context).run().await;
+///
+/// The future is boxed, so that its code is compiled here and not again in each calling crate.
+pub fn serve(connection: Connection, context: Arc<Pop3Context>) -> BoxFuture<'static, ()> {
+    Box::pin(async move { Session::new(connection, context).run().await })
 }

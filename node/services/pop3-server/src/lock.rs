@@ -5,9 +5,9 @@
 
 use std::sync::Arc;
 
-use mail_session::limits::RELEASE_WITHIN;
+use mail_session::limits::LOCK_RELEASE_TIMEOUT;
 use mailstore::front::Maildrop;
-use mailstore::limits::MAILDROP_RENEW;
+use mailstore::limits::MAILDROP_RENEW_INTERVAL;
 use mailstore::{Account, Rejection, StoreError};
 use tokio::task::JoinHandle;
 use tokio::time::{MissedTickBehavior, interval, timeout};
@@ -67,7 +67,7 @@ impl LockedMaildrop {
         let Some(maildrop) = self.stop_renewing().await else {
             return;
         };
-        match timeout(RELEASE_WITHIN, maildrop.release()).await {
+        match timeout(LOCK_RELEASE_TIMEOUT, maildrop.release()).await {
             Ok(Ok(())) => {}
             Ok(Err(error)) => tracing::debug!(%error, "failed to release a maildrop lock, it will expire"),
             Err(_) => tracing::debug!("timed out releasing a maildrop lock, it will expire"),
@@ -77,7 +77,7 @@ impl LockedMaildrop {
 
 /// Renews the lock until it is lost. A failed renewal is retried at the next tick.
 async fn renew(maildrop: Arc<Maildrop>) {
-    let mut ticker = interval(MAILDROP_RENEW);
+    let mut ticker = interval(MAILDROP_RENEW_INTERVAL);
     ticker.set_missed_tick_behavior(MissedTickBehavior::Delay);
     ticker.tick().await;
     loop {

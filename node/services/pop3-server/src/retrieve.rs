@@ -15,7 +15,7 @@ use super::session::{End, Session};
 impl Session {
     pub(super) async fn retrieve(&mut self, index: usize, lines: Option<u64>) -> Result<(), End> {
         let locked = self.maildrop.as_ref().ok_or(End)?;
-        let mut message = match Outgoing::begin(locked, index, lines).await {
+        let mut message = match OutgoingMessage::begin(locked, index, lines).await {
             Ok(message) => message,
             Err(error) => return Ok(self.pump.machine.refuse(refusal(locked, index, &error))?),
         };
@@ -43,43 +43,49 @@ impl Session {
 }
 
 /// A message that is being sent.
-struct Outgoing {
+struct OutgoingMessage {
     /// The first bytes of the message, if they are in memory.
-    start: Option<Bytes>,
-    rest: BodyReader,
+    head: Option<Bytes>,
+    remainder: BodyReader,
 }
 
-impl Outgoing {
+impl OutgoingMessage {
     /// Fails if a part of the message that the reply needs cannot be read.
     async fn begin(locked: &LockedMaildrop, index: usize, lines: Option<u64>) -> Result<Self, StoreError> {
         let (maildrop, account) = (locked.maildrop(), &locked.account);
         let item = maildrop.items().get(index).ok_or(StoreError::Expunged)?;
-        let (found, _) = account.details(maildrop.mailbox(), &[item.uid], false).await?;
-        let mut details = found.into_iter().next().ok_or(StoreError::Expunged)?;
+        let (all_details, _) = account.details(maildrop.mailbox(), &[item.uid], false).await?;
+        let mut details = all_details.into_iter().next().ok_or(StoreError::Expunged)?;
         if details.summary.hot.has_downgrade {
             details = account.downgraded(maildrop.mailbox(), item.uid).await?;
         }
-        let Some(mut end) = lines.map(TopEnd::new) else {
+        let Some(mut top_end) = lines.map(TopEnd::new) else {
             let rest = account.read_checked(&details, 0..u64::MAX).await?;
-            return Ok(Self { start: None, rest });
+            return Ok(Self {
+                head: None,
+                remainder: rest,
+            });
         };
         let start = account.read(&details, 0..TOP_BYTES).read_head(usize::MAX).await?;
         let mut rest = start.len() as u64..start.len() as u64;
-        let (mut reader, mut is_enough) = (account.read(&details, rest.start..u64::MAX), end.is_in(&start));
+        let (mut reader, mut is_enough) = (
+            account.read(&details, rest.start..u64::MAX),
+            top_end.is_reached_in(&start),
+        );
         while !is_enough && let Some(bytes) = reader.next().await? {
             rest.end += bytes.len() as u64;
-            is_enough = end.is_in(&bytes);
+            is_enough = top_end.is_reached_in(&bytes);
         }
         Ok(Self {
-            start: Some(start.into()),
-            rest: account.read(&details, rest),
+            head: Some(start.into()),
+            remainder: account.read(&details, rest),
         })
     }
 
     async fn next(&mut self) -> Result<Option<Bytes>, StoreError> {
-        match self.start.take() {
+        match self.head.take() {
             Some(bytes) => Ok(Some(bytes)),
-            None => self.rest.next().await,
+            None => self.remainder.next().await,
         }
     }
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use mail_session::channel::now;
-use mail_session::login::{auth_policy, tls_of};
+use mail_session::login::{auth_policy, tls_state};
 use mail_session::pump::Pump;
 use mail_session::sasl::Exchange;
 use net::connection::Connection;
@@ -27,7 +27,7 @@ impl Session {
     pub(super) fn new(connection: Connection, context: Arc<Pop3Context>) -> Self {
         let config = Config {
             host: context.session.settings.host.to_string(),
-            tls: tls_of(&connection),
+            tls: tls_state(&connection),
             passwords: auth_policy(&connection, &context.session),
         };
         let stopping = context.session.stopping.clone();

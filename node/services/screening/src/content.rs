@@ -18,13 +18,13 @@ use mailstore::front::Footprint;
 use nix::sys::statvfs::statvfs;
 use tokio::task::spawn_blocking;
 
-use super::limits::{FRONT_BYTES, SPOOL_CHUNK_BYTES, SPOOL_ROOM_BYTES_MIN};
+use super::limits::{IN_MEMORY_BYTES_MAX, SPOOL_CHUNK_BYTES, SPOOL_FREE_BYTES_MIN};
 
 /// A complete message. Cheap to clone.
 #[derive(Clone)]
 pub struct Content {
-    front: Bytes,
-    rest: Option<Arc<File>>,
+    head: Bytes,
+    spool_file: Option<Arc<File>>,
     size: u64,
     /// The length of the header; `None` if the header does not end within `head`.
     header_bytes: Option<usize>,
@@ -32,12 +32,12 @@ pub struct Content {
 
 impl Content {
     /// Wraps a message that is already in memory.
-    pub fn of(message: Bytes) -> Self {
+    pub fn from_bytes(message: Bytes) -> Self {
         Self {
             header_bytes: header_end(&message, 0),
             size: message.len() as u64,
-            front: message,
-            rest: None,
+            head: message,
+            spool_file: None,
         }
     }
 
@@ -48,27 +48,28 @@ impl Content {
 
     /// Returns the header including its terminating empty line, or as much of the header as is in memory.
     pub fn header(&self) -> &[u8] {
-        &self.front[..self.header_bytes.unwrap_or(self.front.len())]
+        &self.head[..self.header_bytes.unwrap_or(self.head.len())]
     }
 
     /// Whether the header continues beyond [`Self::header`].
-    pub(crate) fn is_header_cut(&self) -> bool {
-        self.header_bytes.is_none() && self.size > self.front.len() as u64
+    pub(crate) fn is_header_truncated(&self) -> bool {
+        self.header_bytes.is_none() && self.size > self.head.len() as u64
     }
 
     /// Streams the octets from `offset` on. The body begins at the length of [`Self::header`].
     pub fn chunks(&self, offset: usize) -> BoxStream<'static, io::Result<Bytes>> {
-        let front = self.front.slice(offset.min(self.front.len())..);
-        let (file, rest_bytes) = (self.rest.clone(), self.size - self.front.len() as u64);
-        let starts = (offset.saturating_sub(self.front.len()) as u64..rest_bytes).step_by(SPOOL_CHUNK_BYTES);
-        let rest = stream::iter(starts).then(move |start| read(file.clone(), start, rest_bytes));
-        stream::iter((!front.is_empty()).then_some(Ok(front)))
-            .chain(rest)
+        let in_memory = self.head.slice(offset.min(self.head.len())..);
+        let (file, spooled_bytes) = (self.spool_file.clone(), self.size - self.head.len() as u64);
+        let chunk_offsets = (offset.saturating_sub(self.head.len()) as u64..spooled_bytes).step_by(SPOOL_CHUNK_BYTES);
+        let spooled_chunks =
+            stream::iter(chunk_offsets).then(move |start| read_chunk(file.clone(), start, spooled_bytes));
+        stream::iter((!in_memory.is_empty()).then_some(Ok(in_memory)))
+            .chain(spooled_chunks)
             .boxed()
     }
 }
 
-async fn read(file: Option<Arc<File>>, start: u64, end: u64) -> io::Result<Bytes> {
+async fn read_chunk(file: Option<Arc<File>>, start: u64, end: u64) -> io::Result<Bytes> {
     let file = file.ok_or_else(|| io::Error::other("only the header of the message was kept"))?;
     let mut chunk = vec![
         0;
@@ -82,36 +83,36 @@ async fn read(file: Option<Arc<File>>, start: u64, end: u64) -> io::Result<Bytes
 /// Returns the offset just after the first empty line. The search starts at `from`; the caller guarantees that no empty line ends
 /// earlier.
 fn header_end(message: &[u8], from: usize) -> Option<usize> {
-    let ends_empty_line = |at: &usize| {
+    let ends_empty_line = |index: &usize| {
         matches!(
-            &message[..=*at],
+            &message[..=*index],
             [.., b'\n', b'\r', b'\n'] | [.., b'\n', b'\n'] | b"\r\n" | b"\n"
         )
     };
-    (from..message.len()).find(ends_empty_line).map(|at| at + 1)
+    (from..message.len()).find(ends_empty_line).map(|index| index + 1)
 }
 
 /// Collects the octets of a message as they arrive.
 pub struct ContentWriter {
     /// The directory for the spool file. `None` if only the header is needed.
     dir: Option<PathBuf>,
-    front: Vec<u8>,
+    head: Vec<u8>,
     header_bytes: Option<usize>,
     size: u64,
     /// The bytes that are not yet written to the spool file.
     buffered: Vec<u8>,
-    rest: io::Result<Option<File>>,
+    spool_file: io::Result<Option<File>>,
 }
 
 impl ContentWriter {
     pub(super) fn new(dir: Option<PathBuf>) -> Self {
         Self {
             dir,
-            front: Vec::new(),
+            head: Vec::new(),
             header_bytes: None,
             size: 0,
             buffered: Vec::new(),
-            rest: Ok(None),
+            spool_file: Ok(None),
         }
     }
 
@@ -121,12 +122,12 @@ impl ContentWriter {
         if self.dir.is_none() && self.header_bytes.is_some() {
             return;
         }
-        let had = self.front.len();
-        let (front, rest) = bytes.split_at(bytes.len().min(FRONT_BYTES - had));
-        self.front.extend_from_slice(front);
-        self.header_bytes = self.header_bytes.or_else(|| header_end(&self.front, had));
+        let previous_len = self.head.len();
+        let (for_memory, for_spool) = bytes.split_at(bytes.len().min(IN_MEMORY_BYTES_MAX - previous_len));
+        self.head.extend_from_slice(for_memory);
+        self.header_bytes = self.header_bytes.or_else(|| header_end(&self.head, previous_len));
         if self.dir.is_some() {
-            self.buffered.extend_from_slice(rest);
+            self.buffered.extend_from_slice(for_spool);
         }
         if self.buffered.len() >= SPOOL_CHUNK_BYTES {
             self.spool().await;
@@ -135,18 +136,18 @@ impl ContentWriter {
 
     async fn spool(&mut self) {
         let bytes = std::mem::take(&mut self.buffered);
-        if let (Some(dir), Ok(file), false) = (self.dir.clone(), &mut self.rest, bytes.is_empty()) {
+        if let (Some(dir), Ok(file), false) = (self.dir.clone(), &mut self.spool_file, bytes.is_empty()) {
             let file = file.take();
             let written = spawn_blocking(move || append(file, &dir, &bytes).map(Some)).await;
-            self.rest = written.unwrap_or_else(|error| Err(error.into()));
+            self.spool_file = written.unwrap_or_else(|error| Err(error.into()));
         }
     }
 
     /// Returns the current memory and disk usage.
     pub fn footprint(&self) -> Footprint {
         Footprint {
-            memory_bytes: (self.front.len() + self.buffered.len()) as u64,
-            disk_bytes: self.dir.as_ref().map_or(0, |_| self.size - self.front.len() as u64),
+            memory_bytes: (self.head.len() + self.buffered.len()) as u64,
+            disk_bytes: self.dir.as_ref().map_or(0, |_| self.size - self.head.len() as u64),
         }
     }
 
@@ -157,8 +158,8 @@ impl ContentWriter {
     pub async fn finish(mut self) -> io::Result<Content> {
         self.spool().await;
         Ok(Content {
-            front: self.front.into(),
-            rest: self.rest?.map(Arc::new),
+            head: self.head.into(),
+            spool_file: self.spool_file?.map(Arc::new),
             size: self.size,
             header_bytes: self.header_bytes,
         })
@@ -168,7 +169,7 @@ impl ContentWriter {
 /// Appends `bytes` to the spool file, and creates the file in `dir` if necessary. Blocks.
 fn append(file: Option<File>, dir: &Path, bytes: &[u8]) -> io::Result<File> {
     let space = statvfs(dir)?;
-    if space.blocks_available().saturating_mul(space.fragment_size()) < SPOOL_ROOM_BYTES_MIN {
+    if space.blocks_available().saturating_mul(space.fragment_size()) < SPOOL_FREE_BYTES_MIN {
         let text = format!("the file system of {} is nearly full", dir.display());
         return Err(io::Error::new(io::ErrorKind::StorageFull, text));
     }
@@ -183,11 +184,11 @@ mod tests {
 
     use super::*;
 
-    async fn written(dir: Option<&Path>, message: &[u8], chunk_bytes: usize) -> io::Result<Content> {
+    async fn write_content(dir: Option<&Path>, message: &[u8], chunk_bytes: usize) -> io::Result<Content> {
         let mut writer = ContentWriter::new(dir.map(Path::to_owned));
         for chunk in message.chunks(chunk_bytes) {
             writer.push(chunk).await;
-            assert!(writer.footprint().memory_bytes < (FRONT_BYTES + SPOOL_CHUNK_BYTES) as u64);
+            assert!(writer.footprint().memory_bytes < (IN_MEMORY_BYTES_MAX + SPOOL_CHUNK_BYTES) as u64);
         }
         writer.finish().await
     }
@@ -195,9 +196,14 @@ mod tests {
     #[tokio::test]
     async fn a_message_of_any_size_is_read_again_as_it_came() {
         let dir = tempfile::tempdir().unwrap();
-        for size in [8, FRONT_BYTES, FRONT_BYTES + 1, FRONT_BYTES + 2 * SPOOL_CHUNK_BYTES + 7] {
+        for size in [
+            8,
+            IN_MEMORY_BYTES_MAX,
+            IN_MEMORY_BYTES_MAX + 1,
+            IN_MEMORY_BYTES_MAX + 2 * SPOOL_CHUNK_BYTES + 7,
+        ] {
             let message = Vec::from_iter(b"A: b\r\n\r\n".iter().copied().chain((0..251).cycle()).take(size));
-            let content = written(Some(dir.path()), &message, 4_099).await.unwrap();
+            let content = write_content(Some(dir.path()), &message, 4_099).await.unwrap();
             assert_eq!((content.header(), content.size()), (&message[..8], size as u64));
             for offset in [0, 8] {
                 let chunks: Vec<Bytes> = content.chunks(offset).try_collect().await.unwrap();
@@ -214,16 +220,28 @@ mod tests {
             ("\r\nc", "\r\n"),
             ("A: b", "A: b"),
         ] {
-            let content = written(None, message.as_bytes(), 1).await.unwrap();
-            assert_eq!((content.header(), content.is_header_cut()), (header.as_bytes(), false));
+            let content = write_content(None, message.as_bytes(), 1).await.unwrap();
+            assert_eq!(
+                (content.header(), content.is_header_truncated()),
+                (header.as_bytes(), false)
+            );
         }
-        let endless = written(None, &vec![b'a'; FRONT_BYTES + 1], 4_099).await.unwrap();
-        assert_eq!((endless.header().len(), endless.is_header_cut()), (FRONT_BYTES, true));
+        let unterminated = write_content(None, &vec![b'a'; IN_MEMORY_BYTES_MAX + 1], 4_099)
+            .await
+            .unwrap();
+        assert_eq!(
+            (unterminated.header().len(), unterminated.is_header_truncated()),
+            (IN_MEMORY_BYTES_MAX, true)
+        );
     }
 
     #[tokio::test]
     async fn message_that_cannot_be_spooled_is_not_screened_in_part() {
-        let gone = tempfile::tempdir().unwrap().path().to_owned();
-        assert!(written(Some(&gone), &vec![b'a'; 3 * FRONT_BYTES], 4_099).await.is_err());
+        let missing_dir = tempfile::tempdir().unwrap().path().to_owned();
+        assert!(
+            write_content(Some(&missing_dir), &vec![b'a'; 3 * IN_MEMORY_BYTES_MAX], 4_099)
+                .await
+                .is_err()
+        );
     }
 }

@@ -48,7 +48,7 @@ pub enum Ground {
     /// A rule of the site, or a subscribed list.
     Rule,
     /// A rule of this account, which receives or forwards the message.
-    OwnRule(AccountId),
+    AccountRule(AccountId),
     /// Whether the message is unsolicited mail.
     Spam,
     /// Whether the message carries malware. [`Action::Allow`] does not override such a finding.
@@ -81,7 +81,7 @@ impl Finding {
 
 impl Scope {
     /// Whether the scope includes the recipient at this index in the envelope.
-    pub fn has(&self, recipient: usize) -> bool {
+    pub fn includes(&self, recipient: usize) -> bool {
         match self {
             Self::All => true,
             Self::Only(indexes) => indexes.contains(&recipient),
@@ -105,12 +105,12 @@ impl Action {
 /// Builds a header field, folded at spaces. `text` is untrusted: it is truncated at [`FIELD_TEXT_BYTES_MAX`], and only printable
 /// ASCII is retained.
 pub fn field(name: &str, text: &str) -> String {
-    let plain = |letter: char| match letter {
-        _ if letter.is_whitespace() => ' ',
-        _ if letter.is_ascii_graphic() => letter,
+    let sanitize = |character: char| match character {
+        _ if character.is_whitespace() => ' ',
+        _ if character.is_ascii_graphic() => character,
         _ => '?',
     };
-    let text: String = text.chars().take(FIELD_TEXT_BYTES_MAX).map(plain).collect();
+    let text: String = text.chars().take(FIELD_TEXT_BYTES_MAX).map(sanitize).collect();
     let (mut field, mut line_start) = (format!("{name}:"), 0);
     for word in text.split_ascii_whitespace() {
         if field.len() - line_start + 1 + word.len() > FIELD_LINE_BYTES {

@@ -10,8 +10,9 @@ pub(super) fn refusals(findings: &[Finding], recipients: &[Recipient]) -> Vec<Fi
     let with_account = recipients.iter().filter(|recipient| recipient.account.is_some());
     let with_account = BTreeSet::from_iter(with_account.map(|recipient| &recipient.address));
     let refusal = |finding: &Finding| {
-        let is_meant = |at: &usize| finding.scope.has(*at) && !with_account.contains(&recipients[*at].address);
-        let indexes = BTreeSet::from_iter((0..recipients.len()).filter(is_meant));
+        let is_forward_only =
+            |index: &usize| finding.scope.includes(*index) && !with_account.contains(&recipients[*index].address);
+        let indexes = BTreeSet::from_iter((0..recipients.len()).filter(is_forward_only));
         (!indexes.is_empty()).then(|| Finding {
             step: "forwarding".to_owned(),
             action: Action::Refuse,

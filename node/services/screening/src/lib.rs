@@ -66,7 +66,7 @@ pub struct Envelope {
     /// Our Received field. Only the filters receive this field.
     pub received: String,
     /// Whether this is an administrator's dry run, which updates no counters.
-    pub is_trial: bool,
+    pub is_dry_run: bool,
 }
 
 impl Envelope {
@@ -84,13 +84,13 @@ pub struct Recipient {
     /// `None` if the message is forwarded to another site.
     pub account: Option<AccountId>,
     /// The accounts that forward the message to the recipient.
-    pub through: Vec<AccountId>,
+    pub forwarders: Vec<AccountId>,
 }
 
 impl Recipient {
     /// Returns the accounts whose personal lists apply.
-    fn owners(&self) -> impl Iterator<Item = AccountId> {
-        self.through.iter().copied().chain(self.account)
+    fn list_owners(&self) -> impl Iterator<Item = AccountId> {
+        self.forwarders.iter().copied().chain(self.account)
     }
 }
 
@@ -158,15 +158,15 @@ impl Screening {
 
     /// Whether any step needs to see messages.
     pub fn has_steps(&self) -> bool {
-        self.0.config.is_some() || !self.0.lists.is_idle()
+        self.0.config.is_some() || !self.0.lists.is_known_empty()
     }
 
     /// Returns the problems that need an administrator, except those of filter hosts. `level` is the level that the cluster may
     /// use.
     pub fn problems(&self, node: &str, level: Option<Level>) -> Vec<String> {
-        let is_early = self.0.config.is_some() && level.is_some_and(|level| level < Level::SCREENING);
+        let is_level_too_low = self.0.config.is_some() && level.is_some_and(|level| level < Level::SCREENING);
         let mut problems =
-            Vec::from_iter(is_early.then(|| "no mail is screened until holdfast upgrade finish".to_owned()));
+            Vec::from_iter(is_level_too_low.then(|| "no mail is screened until holdfast upgrade finish".to_owned()));
         problems.extend(self.0.senders.iter().flat_map(Senders::problems));
         problems.extend(self.0.lists.problems(node));
         problems
@@ -193,8 +193,8 @@ impl Screening {
     }
 
     /// Returns the filter that removes forged Authentication-Results with our name. `None` if we write no results.
-    pub fn forgeries(&self) -> Option<ForgedResultsFilter> {
-        self.0.senders.as_ref().map(Senders::forgeries)
+    pub fn forged_results_filter(&self) -> Option<ForgedResultsFilter> {
+        self.0.senders.as_ref().map(Senders::forged_results_filter)
     }
 
     /// Begins the checks that need only the client and the sender.
@@ -213,8 +213,9 @@ impl Screening {
         received: &Received<'_>,
         content: &Content,
     ) -> ScreeningResult {
-        let (checked, (client_name, filtered)) = self.check_and_filter(pending, envelope, received, content).await;
-        let (identity, findings) = checked.unzip();
+        let (sender_checks, (client_name, filter_findings)) =
+            self.check_and_filter(pending, envelope, received, content).await;
+        let (identity, findings) = sender_checks.unzip();
         let mut findings = findings.unwrap_or_default();
         findings.extend(
             self.0
@@ -222,7 +223,7 @@ impl Screening {
                 .judge(directory, envelope, content.header(), identity.as_ref())
                 .await,
         );
-        findings.extend(filtered);
+        findings.extend(filter_findings);
         findings.extend(forwarding::refusals(&findings, &envelope.recipients));
         ScreeningResult {
             findings,
@@ -242,12 +243,12 @@ impl Screening {
     ) -> (Option<SenderChecks>, (Option<Domain>, Vec<Finding>)) {
         let client_name = pending.client_name();
         let filters = async {
-            let mut named = envelope.clone();
-            named.client_name = client_name.await;
-            let peer_name = named.client_name.as_ref();
-            named.received = Received { peer_name, ..*received }.field();
-            let findings = self.0.filters.judge(&named, content).await;
-            (named.client_name, findings)
+            let mut named_envelope = envelope.clone();
+            named_envelope.client_name = client_name.await;
+            let peer_name = named_envelope.client_name.as_ref();
+            named_envelope.received = Received { peer_name, ..*received }.field();
+            let findings = self.0.filters.judge(&named_envelope, content).await;
+            (named_envelope.client_name, findings)
         };
         let senders = async { Some(self.0.senders.as_ref()?.judge(pending, envelope, content).await) };
         join(senders, filters).await

@@ -56,27 +56,27 @@ impl Disposition {
 
 /// Returns the verdicts for the recipients at these indexes of the envelope, who share one reply.
 pub fn verdicts(findings: &[Finding], recipients: Range<usize>) -> Vec<Verdict> {
-    let is_refused = |at| effective(findings, at).any(|finding| finding.action == Action::Refuse);
+    let is_refused = |index| effective_findings(findings, index).any(|finding| finding.action == Action::Refuse);
     let may_refuse = recipients.clone().all(is_refused);
-    let mut all = Vec::from_iter(recipients.map(|at| verdict(findings, at, may_refuse)));
-    if let Some(deferred) = all
+    let mut results = Vec::from_iter(recipients.map(|index| verdict(findings, index, may_refuse)));
+    if let Some(deferred) = results
         .iter()
         .find(|verdict| verdict.disposition == Disposition::Deferred)
         .cloned()
     {
-        all.fill(deferred);
+        results.fill(deferred);
     }
-    all
+    results
 }
 
-fn applying(findings: &[Finding], recipient: usize) -> impl Iterator<Item = &Finding> {
-    findings.iter().filter(move |finding| finding.scope.has(recipient))
+fn applicable_findings(findings: &[Finding], recipient: usize) -> impl Iterator<Item = &Finding> {
+    findings.iter().filter(move |finding| finding.scope.includes(recipient))
 }
 
 /// Returns the findings for a recipient that request an action and are not overridden.
-fn effective(findings: &[Finding], recipient: usize) -> impl Iterator<Item = &Finding> {
-    let is_allowed = applying(findings, recipient).any(|finding| finding.action == Action::Allow);
-    applying(findings, recipient).filter(move |finding| match finding.action {
+fn effective_findings(findings: &[Finding], recipient: usize) -> impl Iterator<Item = &Finding> {
+    let is_allowed = applicable_findings(findings, recipient).any(|finding| finding.action == Action::Allow);
+    applicable_findings(findings, recipient).filter(move |finding| match finding.action {
         Action::Pass => false,
         Action::Allow => true,
         Action::Junk | Action::Defer | Action::Refuse => !is_allowed || finding.ground == Ground::Virus,
@@ -88,8 +88,8 @@ fn verdict(findings: &[Finding], recipient: usize, may_refuse: bool) -> Verdict 
         Action::Refuse if !may_refuse => Action::Junk,
         action => action,
     };
-    let decisive =
-        effective(findings, recipient).max_by_key(|finding| (action(finding), finding.ground == Ground::Virus));
+    let decisive = effective_findings(findings, recipient)
+        .max_by_key(|finding| (action(finding), finding.ground == Ground::Virus));
     let disposition = decisive.map_or(Disposition::Inbox, |finding| match action(finding) {
         Action::Allow | Action::Pass => Disposition::Inbox,
         Action::Junk => Disposition::Junk,
@@ -105,22 +105,22 @@ fn verdict(findings: &[Finding], recipient: usize, may_refuse: bool) -> Verdict 
     if let Some(reason) = &reason {
         fields += &field("X-Holdfast-Verdict", &format!("{}; {reason}", disposition.name()));
     }
-    for finding in applying(findings, recipient) {
+    for finding in applicable_findings(findings, recipient) {
         if fields.len() + finding.fields.len() <= FIELDS_BYTES_MAX {
             fields += &finding.fields;
         }
     }
-    let others =
-        applying(findings, recipient).filter(|finding| Some(*finding) != decisive && !finding.reason.is_empty());
+    let other_findings = applicable_findings(findings, recipient)
+        .filter(|finding| Some(*finding) != decisive && !finding.reason.is_empty());
     let summary = Vec::from_iter(
         [disposition.name().to_owned()]
             .into_iter()
             .chain(reason)
-            .chain(others.map(describe)),
+            .chain(other_findings.map(describe)),
     )
     .join("; ");
-    let unwanted_by = effective(findings, recipient).find_map(|finding| match finding.ground {
-        Ground::OwnRule(account) if finding.action != Action::Allow => Some(account),
+    let unwanted_by = effective_findings(findings, recipient).find_map(|finding| match finding.ground {
+        Ground::AccountRule(account) if finding.action != Action::Allow => Some(account),
         _ => None,
     });
     Verdict {
@@ -154,7 +154,7 @@ mod tests {
 
     #[test]
     fn two_recipients_with_one_answer() {
-        for (found, expected) in [
+        for (specs, expected) in [
             (vec![], "inbox inbox"),
             (vec![(Pass, Spam, BOTH), (Junk, Rule, FIRST)], "junk inbox"),
             (vec![(Refuse, Spam, BOTH)], "refused refused"),
@@ -167,13 +167,13 @@ mod tests {
             // Delivering to Junk would store the message without a virus scan.
             (vec![(Refuse, Spam, FIRST), (Defer, Virus, FIRST)], "deferred deferred"),
         ] {
-            let findings = Vec::from_iter(found.iter().map(|one| finding(one.0, one.1, one.2)));
-            let fates = Vec::from_iter(
+            let findings = Vec::from_iter(specs.iter().map(|one| finding(one.0, one.1, one.2)));
+            let dispositions = Vec::from_iter(
                 verdicts(&findings, 0..2)
                     .iter()
                     .map(|verdict| verdict.disposition.name()),
             );
-            assert_eq!(fates.join(" "), expected, "{found:?}");
+            assert_eq!(dispositions.join(" "), expected, "{specs:?}");
         }
     }
 

@@ -29,13 +29,13 @@ impl Session {
                 self.exchange = Some(exchange);
                 Ok(self.pump.machine.challenge(&challenge)?)
             }
-            Outcome::Ended(checked) => self.end_log_in(checked),
+            Outcome::Ended(login_result) => self.finish_login(login_result),
             Outcome::Malformed(_) => Ok(self.pump.machine.reject_response()?),
         }
     }
 
-    fn end_log_in(&mut self, checked: Result<Admitted, LoginError>) -> Result<(), End> {
-        let reply = match checked {
+    fn finish_login(&mut self, login_result: Result<Admitted, LoginError>) -> Result<(), End> {
+        let reply = match login_result {
             Ok((user, pass)) => {
                 self.user = Some(user);
                 self.pump.channel.admit(pass);

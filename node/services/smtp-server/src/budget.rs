@@ -15,7 +15,7 @@ impl Session {
         match (&self.user, self.profile) {
             (Some(user), _) => Client::Account(user.account),
             (None, Profile::Lmtp) => Client::Trusted,
-            (None, _) => Client::at(
+            (None, _) => Client::from_address(
                 self.pump.channel.connection.peer().ip(),
                 &self.context.session.settings.trusted_from,
             ),
@@ -63,7 +63,7 @@ impl Session {
             .report(limit, self.pump.channel.connection.peer().ip());
         self.charge = Charge::Deferred(limit);
         if let Some(transaction) = self.transaction.take() {
-            transaction.refuse(self.message.take(), &reply_map::logged(&reply(limit)));
+            transaction.refuse(self.message.take(), &reply_map::logged_outcome(&reply(limit)));
         }
     }
 }

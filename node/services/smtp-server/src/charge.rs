@@ -31,6 +31,6 @@ impl Charge {
 pub(super) fn reply(limit: ReachedLimit) -> Reply {
     match limit {
         ReachedLimit::Messages | ReachedLimit::MessageBytes => replies::too_much_mail(),
-        _ => replies::too_many_messages_at_once(),
+        _ => replies::too_many_concurrent_messages(),
     }
 }

@@ -36,7 +36,7 @@ impl Session {
     pub(super) fn data_refused(&mut self, fault: Fault) {
         self.charge = Charge::None;
         if let Some(transaction) = self.transaction.take() {
-            transaction.refuse(self.message.take(), &reply_map::logged(&fault.reply()));
+            transaction.refuse(self.message.take(), &reply_map::logged_outcome(&fault.reply()));
         }
     }
 
@@ -52,15 +52,17 @@ impl Session {
         let (transaction, message) = self.transaction.take().zip(self.message.take()).ok_or(End)?;
         let delivered = transaction.deliver(message, facts.bytes).await;
         self.acknowledge(&delivered.answers)?;
-        let Some(open) = delivered.open else { return Ok(()) };
+        let Some(open_deliveries) = delivered.open else {
+            return Ok(());
+        };
         if delivered.has_message_id {
-            self.unconfirmed.push(open);
+            self.unconfirmed_deliveries.push(open_deliveries);
         } else {
             // Automated senders repeat identical messages and disconnect without QUIT. Only the reply separates two such
             // messages, so close the delivery as soon as the reply is sent.
-            let has_left = self.pump.flush().await;
-            open.close();
-            has_left?;
+            let flush_result = self.pump.flush().await;
+            open_deliveries.close();
+            flush_result?;
         }
         Ok(())
     }

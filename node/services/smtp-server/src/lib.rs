@@ -22,6 +22,7 @@ mod tests;
 
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use net::connection::Connection;
 use session::Session;
 use smtp_wire::Profile;
@@ -29,6 +30,8 @@ use smtp_wire::Profile;
 pub use self::context::SmtpContext;
 
 /// Serves SMTP, LMTP or submission to one client until it quits, disconnects or times out, or the node stops.
-pub async fn serve(connection: Connection, context: Arc<SmtpContext>, profile: Profile) {
-    Session::new(connection, context, profile).run().await;
+///
+/// The future is boxed, so that its code is compiled here and not again in each calling crate.
+pub fn serve(connection: Connection, context: Arc<SmtpContext>, profile: Profile) -> BoxFuture<'static, ()> {
+    Box::pin(async move { Session::new(connection, context, profile).run().await })
 }

@@ -71,8 +71,8 @@ impl Session {
             relayer: self.relayer(),
             is_secure: connection.is_secure(),
             hello: machine.hello().map(|hello| hello.name.clone()),
-            answers_each: self.profile == Profile::Lmtp,
-            refusal_outcome: |refusal| reply_map::logged(&reply_map::refusal(refusal)),
+            replies_per_recipient: self.profile == Profile::Lmtp,
+            refusal_outcome: |refusal| reply_map::logged_outcome(&reply_map::refusal(refusal)),
         }
     }
 }

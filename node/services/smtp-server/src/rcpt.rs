@@ -30,7 +30,7 @@ impl Session {
     /// The delay follows the reply, so that no refusal is stale when it is sent (DESIGN D16). Disconnecting does not help the
     /// client: its connection keeps counting toward the limits until the delay is over.
     async fn slow_down(&mut self) -> Result<(), End> {
-        let pause = self.context.budgets.senders.count_refused(self.client());
+        let pause = self.context.budgets.senders.count_refused_recipient(self.client());
         if pause.is_zero() {
             return Ok(());
         }
@@ -39,11 +39,11 @@ impl Session {
             .session
             .refusals
             .report(ReachedLimit::RefusedRecipients, peer.ip());
-        let sent = self.pump.flush().await;
+        let flush_result = self.pump.flush().await;
         let mut stopping = self.context.session.stopping.clone();
         if timeout(pause, stopping.wait_for(|stopping| *stopping)).await.is_ok() {
             line_wire::Machine::shut_down(&mut self.pump.machine);
         }
-        Ok(sent?)
+        Ok(flush_result?)
     }
 }

@@ -13,13 +13,13 @@ pub(super) fn refusal(refusal: Refusal) -> Reply {
         Refusal::HeaderTooLarge => replies::header_too_large(),
         Refusal::NoSuchRecipient => replies::no_such_recipient(),
         Refusal::NotOurDomain => replies::relay_refused(),
-        Refusal::OutboundDisabled => replies::no_way_out(),
+        Refusal::OutboundDisabled => replies::outbound_not_configured(),
         Refusal::NoSuchSite => replies::no_such_destination(),
         Refusal::Loop => replies::forwarding_loop(),
         Refusal::OnlyBounces => replies::only_bounces(),
         Refusal::Screened(Ground::Forgery) => replies::forged(),
         Refusal::Screened(Ground::BlockList) => replies::client_listed(),
-        Refusal::Screened(Ground::Rule | Ground::OwnRule(_)) => replies::not_wanted(),
+        Refusal::Screened(Ground::Rule | Ground::AccountRule(_)) => replies::denied_by_rule(),
         Refusal::Screened(Ground::Spam) => replies::spam(),
         Refusal::Screened(Ground::Virus) => replies::virus(),
         Refusal::Unscreened => replies::not_checked(),
@@ -44,7 +44,7 @@ pub(super) fn answer(answer: &Answer) -> Reply {
 }
 
 /// Returns the delivery log's record of a refusal.
-pub(super) fn logged(reply: &Reply) -> LoggedOutcome {
+pub(super) fn logged_outcome(reply: &Reply) -> LoggedOutcome {
     let (code, enhanced, text) = (reply.code(), reply.enhanced(), reply.text());
     if reply.is_permanent() {
         LoggedOutcome::Refused { code, enhanced, text }

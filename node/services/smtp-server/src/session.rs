@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use auth::LoggedIn;
 use cluster_directory::Read;
-use delivery::limits::{ACCOUNTS_MAX, STORED_WITHIN};
+use delivery::limits::{ACCOUNTS_MAX, STORE_TIMEOUT};
 use delivery::{DeliveryContext, Message, OpenDeliveries, Transaction};
 use mail_session::channel::now;
-use mail_session::login::{auth_policy, tls_of};
+use mail_session::login::{auth_policy, tls_state};
 use mail_session::pump::Pump;
 use mail_session::sasl::Exchange;
 use net::connection::Connection;
@@ -18,9 +18,12 @@ use super::charge::Charge;
 use crate::SmtpContext;
 pub(super) use mail_session::pump::End;
 
-const _: () = assert!(CHUNK_BYTES_MAX <= 256 << 10, "a chunk must be smaller than a piece of a body");
 const _: () = assert!(
-    STORED_WITHIN.as_secs() < FINAL_REPLY_TIME_MAX.as_secs(),
+    CHUNK_BYTES_MAX <= 256 << 10,
+    "a chunk must be smaller than a piece of a body"
+);
+const _: () = assert!(
+    STORE_TIMEOUT.as_secs() < FINAL_REPLY_TIME_MAX.as_secs(),
     "the reply needs time to reach the client"
 );
 const _: () = assert!(ACCOUNTS_MAX >= RECIPIENTS_MAX);
@@ -42,10 +45,10 @@ pub(super) struct Session {
     /// The part of the transaction's message that has been received so far.
     pub(super) message: Option<Message>,
     /// Acknowledged deliveries, held until the client shows that it has seen the reply (DESIGN M14).
-    pub(super) unconfirmed: Vec<OpenDeliveries>,
+    pub(super) unconfirmed_deliveries: Vec<OpenDeliveries>,
     /// Whether the client was still waiting when the last acknowledgement was ready. This matters because a proxy acknowledges a
     /// reply at the TCP level even if its client has already disconnected.
-    was_waiting: bool,
+    client_was_waiting: bool,
 }
 
 impl Session {
@@ -54,7 +57,7 @@ impl Session {
             profile,
             host: context.session.settings.host.to_string(),
             message_bytes_max: context.session.settings.message_bytes_max,
-            tls: tls_of(&connection),
+            tls: tls_state(&connection),
             auth: match profile {
                 // Logging in would grant nothing.
                 Profile::Smtp | Profile::Lmtp => AuthPolicy::Hidden,
@@ -71,8 +74,8 @@ impl Session {
             transaction: None,
             charge: Charge::None,
             message: None,
-            unconfirmed: Vec::new(),
-            was_waiting: false,
+            unconfirmed_deliveries: Vec::new(),
+            client_was_waiting: false,
         }
     }
 
@@ -90,8 +93,8 @@ impl Session {
         // The client's last input may have caused no event.
         self.close_seen_deliveries();
         self.reset();
-        if self.has_left_after_reply().await {
-            self.unconfirmed.drain(..).for_each(OpenDeliveries::close);
+        if self.closes_after_reply().await {
+            self.unconfirmed_deliveries.drain(..).for_each(OpenDeliveries::close);
         }
         self.pump.close().await;
     }
@@ -125,10 +128,10 @@ impl Session {
                 Ok(())
             }
             Event::DataEnd(facts) => {
-                self.was_waiting = false;
+                self.client_was_waiting = false;
                 self.data_end(facts).await?;
                 // The reply is not sent yet.
-                self.was_waiting = self.pump.channel.connection.is_peer_waiting();
+                self.client_was_waiting = self.pump.channel.connection.is_peer_waiting();
                 Ok(())
             }
             Event::Reset => {
@@ -142,7 +145,7 @@ impl Session {
                 tracing::debug!(?reason, "SMTP connection closed");
                 self.charge_end();
                 // After a timeout or another close by the server, it is unknown whether the client saw the reply.
-                self.was_waiting = false;
+                self.client_was_waiting = false;
                 Err(End)
             }
         }
@@ -163,15 +166,15 @@ impl Session {
     /// counts as a new one (DESIGN M14).
     fn close_seen_deliveries(&mut self) {
         if !self.pump.machine.is_final_reply_unseen() {
-            self.unconfirmed.drain(..).for_each(OpenDeliveries::close);
+            self.unconfirmed_deliveries.drain(..).for_each(OpenDeliveries::close);
         }
     }
 
     /// Whether the client closes the connection cleanly after it has received our `250`. The reply then counts as seen (DESIGN
     /// M14).
-    async fn has_left_after_reply(&mut self) -> bool {
-        !self.unconfirmed.is_empty()
-            && self.was_waiting
+    async fn closes_after_reply(&mut self) -> bool {
+        !self.unconfirmed_deliveries.is_empty()
+            && self.client_was_waiting
             && self.pump.flush().await.is_ok()
             && self.pump.channel.connection.ends_cleanly().await
     }

@@ -27,20 +27,23 @@ use serde::Deserialize;
 
 use self::change::Owner;
 use super::server::ClientAddress;
-use super::{ErrorPage, rendered};
+use super::{ErrorPage, render};
 use crate::WebContext;
 
 /// The state of the page's handlers.
 #[derive(Clone)]
 struct AccountPageState {
     context: Arc<WebContext>,
-    refuses_weak: bool,
+    refuses_weak_passwords: bool,
 }
 
 /// `refuses_weak_passwords` is the setting `refuse_weak_passwords` of the cluster file.
-pub(super) fn routes<S>(context: Arc<WebContext>, refuses_weak: bool) -> Router<S> {
+pub(super) fn routes<S>(context: Arc<WebContext>, refuses_weak_passwords: bool) -> Router<S> {
     let routes = Router::new().route("/account", get(sign_in).post(submit));
-    routes.with_state(AccountPageState { context, refuses_weak })
+    routes.with_state(AccountPageState {
+        context,
+        refuses_weak_passwords,
+    })
 }
 
 /// The fields of all forms.
@@ -112,7 +115,7 @@ struct Row {
 impl IntoResponse for Page {
     fn into_response(self) -> Response {
         let status = self.notice.as_ref().map_or(StatusCode::OK, |notice| notice.status);
-        (status, Html(rendered(&self))).into_response()
+        (status, Html(render(&self))).into_response()
     }
 }
 
@@ -129,8 +132,8 @@ fn is_from_another_site(headers: &HeaderMap, uri: &Uri) -> bool {
     let host = uri.authority().map(|authority| authority.as_str().as_bytes());
     let host = host.or(headers.get("host").map(|host| host.as_bytes()));
     headers.get("origin").is_some_and(|origin| {
-        let both = origin.as_bytes().strip_prefix(b"https://").zip(host);
-        !both.is_some_and(|(origin, host)| origin.eq_ignore_ascii_case(host))
+        let origin_and_host = origin.as_bytes().strip_prefix(b"https://").zip(host);
+        !origin_and_host.is_some_and(|(origin, host)| origin.eq_ignore_ascii_case(host))
     })
 }
 
@@ -153,8 +156,8 @@ async fn submit(
         return Ok(state.page(String::new(), Some(refusal(&LoginError::Denied)), None));
     }
     let password = Secret::new(std::mem::take(&mut fields.password));
-    let (user, account, level) = match state.check(&fields.address, &password, client).await {
-        Ok(checked) => checked,
+    let (user, account, level) = match state.authenticate(&fields.address, &password, client).await {
+        Ok(login) => login,
         Err(error) => {
             report_denial(&state.context.refusals, "https", client, &fields.address, &error);
             return Ok(state.page(fields.address, Some(refusal(&error)), None));
@@ -168,17 +171,17 @@ async fn submit(
         has_app_passwords: level >= Level::APP_PASSWORDS,
     };
     // Spawn a task, so that the change is logged even if the client disconnects.
-    let failed = |_| {
+    let internal_error = |_| {
         ErrorPage::new(
             StatusCode::INTERNAL_SERVER_ERROR,
             "Something went wrong on this server.",
         )
     };
-    tokio::spawn(owner.serve(fields)).await.map_err(failed)
+    tokio::spawn(owner.serve(fields)).await.map_err(internal_error)
 }
 
 impl AccountPageState {
-    async fn check(
+    async fn authenticate(
         &self,
         name: &str,
         password: &Secret,
@@ -199,13 +202,19 @@ impl AccountPageState {
         }
     }
 
-    fn row(&self, app: AppPassword) -> Row {
-        let day = |time_ms| self.context.zone.at(time_ms).strftime("%-d %B %Y").to_string();
+    fn row(&self, app_password: AppPassword) -> Row {
+        let day = |time_ms| {
+            self.context
+                .zone
+                .zoned_datetime(time_ms)
+                .strftime("%-d %B %Y")
+                .to_string()
+        };
         Row {
-            id: app.id,
-            name: app.name,
-            made: day(app.created_ms),
-            used: app.used_ms.map_or_else(|| "never".to_owned(), day),
+            id: app_password.id,
+            name: app_password.name,
+            made: day(app_password.created_ms),
+            used: app_password.last_used_ms.map_or_else(|| "never".to_owned(), day),
         }
     }
 }

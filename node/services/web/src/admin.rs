@@ -27,8 +27,8 @@ use screening::lists::limits::RULES_SHOWN_MAX;
 use serde::Deserialize;
 use tokio::time::{Instant, timeout_at};
 
-use super::limits::{GROUPS_ANSWER_WITHIN, GROUPS_ASKED_AT_ONCE};
-use super::{ErrorPage, Site, Time, rendered};
+use super::limits::{GROUP_QUERY_CONCURRENCY, GROUP_QUERY_TIMEOUT};
+use super::{ErrorPage, Site, Time, render};
 
 /// The name of the cookie. With the `__Host-` prefix, browsers accept the cookie from no other host of the domain.
 const COOKIE: &str = "__Host-pass=";
@@ -41,27 +41,30 @@ pub(super) fn routes() -> Router<Arc<Site>> {
 }
 
 #[derive(Deserialize)]
-struct Link {
+struct SignInQuery {
     #[serde(default)]
     pass: String,
 }
 
 /// Moves the sign-in token from the URL into a cookie.
-async fn sign_in(State(site): State<Arc<Site>>, Query(link): Query<Link>) -> Result<impl IntoResponse, ErrorPage> {
+async fn sign_in(
+    State(site): State<Arc<Site>>,
+    Query(link): Query<SignInQuery>,
+) -> Result<impl IntoResponse, ErrorPage> {
     let text = "This link is incomplete, or its time is over. Run holdfast sign-in for a new one.";
-    let pass = check(&site, &link.pass).ok_or_else(|| ErrorPage::new(StatusCode::FORBIDDEN, text))?;
-    tracing::info!(administrator = pass.administrator, "signed in to the service page");
-    Ok(with_cookie(&link.pass, pass.left_s, "/admin"))
+    let token = verify_token(&site, &link.pass).ok_or_else(|| ErrorPage::new(StatusCode::FORBIDDEN, text))?;
+    tracing::info!(administrator = token.administrator, "signed in to the service page");
+    Ok(with_cookie(&link.pass, token.remaining_s, "/admin"))
 }
 
-fn with_cookie(pass: &str, left_s: u64, next: &str) -> impl IntoResponse + use<> {
-    let cookie = format!("{COOKIE}{pass}; Max-Age={left_s}; Path=/; Secure; HttpOnly; SameSite=Lax");
+fn with_cookie(token: &str, max_age_s: u64, next: &str) -> impl IntoResponse + use<> {
+    let cookie = format!("{COOKIE}{token}; Max-Age={max_age_s}; Path=/; Secure; HttpOnly; SameSite=Lax");
     ([(header::SET_COOKIE, cookie)], Redirect::to(next))
 }
 
-fn check(site: &Site, pass: &str) -> Option<SignInToken> {
-    let pass = site.passes.check(pass, now_ms() / 1_000)?;
-    (!site.local.config.refuses_admin(&pass.administrator)).then_some(pass)
+fn verify_token(site: &Site, token: &str) -> Option<SignInToken> {
+    let token = site.token_verifier.check(token, now_ms() / 1_000)?;
+    (!site.node.config.refuses_admin(&token.administrator)).then_some(token)
 }
 
 fn signed_in(site: &Site, headers: &HeaderMap) -> Option<SignInToken> {
@@ -70,7 +73,7 @@ fn signed_in(site: &Site, headers: &HeaderMap) -> Option<SignInToken> {
         .iter()
         .filter_map(|line| line.to_str().ok());
     let mut cookies = lines.flat_map(|line| line.split(';'));
-    check(site, cookies.find_map(|cookie| cookie.trim().strip_prefix(COOKIE))?)
+    verify_token(site, cookies.find_map(|cookie| cookie.trim().strip_prefix(COOKIE))?)
 }
 
 /// The queue of one group.
@@ -97,49 +100,49 @@ struct Page<'a> {
 async fn page(State(site): State<Arc<Site>>, headers: HeaderMap) -> Result<Html<String>, ErrorPage> {
     let text = "This page is for administrators. Run holdfast sign-in, and open the link that it prints.";
     let pass = signed_in(&site, &headers).ok_or_else(|| ErrorPage::new(StatusCode::FORBIDDEN, text))?;
-    let (cluster, end) = (site.local.cluster(), Instant::now() + GROUPS_ANSWER_WITHIN);
-    let queues = stream::iter(site.mail_groups()).map(|group| queue(&site, group, end));
-    let queues = queues.buffered(GROUPS_ASKED_AT_ONCE).collect::<Vec<_>>();
-    let (status, queues, rules) = tokio::join!(site.reports.status(&cluster), queues, rules(&site, end));
-    Ok(Html(rendered(&Page {
+    let (cluster, deadline) = (site.node.cluster(), Instant::now() + GROUP_QUERY_TIMEOUT);
+    let queues = stream::iter(site.mail_groups()).map(|group| queue(&site, group, deadline));
+    let queues = queues.buffered(GROUP_QUERY_CONCURRENCY).collect::<Vec<_>>();
+    let (status, queues, rules) = tokio::join!(site.reports.status(&cluster), queues, rules(&site, deadline));
+    Ok(Html(render(&Page {
         name: site.name(),
-        node: &site.local.name,
+        node: &site.node.name,
         pass,
         now: site.time(now_ms()),
         status,
         queues: queues.into_iter().flatten().collect(),
         rules,
-        subscriptions: site.context.screening.lists().subscriptions(&site.local.name),
+        subscriptions: site.context.screening.lists().subscriptions(&site.node.name),
     })))
 }
 
 /// Returns the rules with the most hits.
-async fn rules(site: &Site, end: Instant) -> Option<Vec<RuleRow>> {
-    if !site.local.machines.has_reached(Level::SCREENING) {
+async fn rules(site: &Site, deadline: Instant) -> Option<Vec<RuleRow>> {
+    if !site.node.machines.has_reached(Level::SCREENING) {
         return Some(Vec::new());
     }
     let rules = rule_rows(&site.context.directory, ListSelector::All, Read::Local);
-    let mut rules = timeout_at(end, rules).await.ok()?.ok()?;
+    let mut rules = timeout_at(deadline, rules).await.ok()?.ok()?;
     rules.sort_by_key(|rule| Reverse(rule.hits));
     rules.truncate(RULES_SHOWN_MAX);
     Some(rules)
 }
 
 /// Returns `None` if the queue is empty.
-async fn queue(site: &Site, group: GroupId, end: Instant) -> Option<Queue> {
-    let Ok(Ok(depth)) = timeout_at(end, queue_depth(&site.context.store, group)).await else {
+async fn queue(site: &Site, group: GroupId, deadline: Instant) -> Option<Queue> {
+    let Ok(Ok(depth)) = timeout_at(deadline, queue_depth(&site.context.store, group)).await else {
         return Some(Queue { group, waiting: None });
     };
     let oldest = site.time(depth.oldest_ms?);
-    let here = match depth.here {
-        0..=QUEUE_ROWS_MAX => depth.here.to_string(),
+    let local_depth = match depth.local_deliveries {
+        0..=QUEUE_ROWS_MAX => depth.local_deliveries.to_string(),
         _ => format!("more than {QUEUE_ROWS_MAX}"),
     };
     let outbound = match depth.held {
         0 => depth.outbound.to_string(),
         held => format!("{}, of which {held} held", depth.outbound),
     };
-    let waiting = Some((here, outbound, oldest));
+    let waiting = Some((local_depth, outbound, oldest));
     Some(Queue { group, waiting })
 }
 

@@ -27,26 +27,26 @@ impl Authority {
     /// Loads the CA certificate. Blocks.
     pub(super) fn load(file: &Path) -> anyhow::Result<Self> {
         let certificate = cluster_config::tls::authority_certificate(file)?;
-        let (_, read) = parse_x509_certificate(&certificate).with_context(|| format!("read {}", file.display()))?;
-        let sum = digest(&SHA256, &certificate);
+        let (_, parsed) = parse_x509_certificate(&certificate).with_context(|| format!("read {}", file.display()))?;
+        let hash = digest(&SHA256, &certificate);
         Ok(Self {
-            subject: read.subject().as_raw().to_vec(),
-            fingerprint: Vec::from_iter(sum.as_ref().iter().map(|byte| format!("{byte:02X}"))).join(":"),
+            subject: parsed.subject().as_raw().to_vec(),
+            fingerprint: Vec::from_iter(hash.as_ref().iter().map(|byte| format!("{byte:02X}"))).join(":"),
             certificate,
         })
     }
 
     fn has_issued(&self, certificate: &[u8]) -> bool {
-        parse_x509_certificate(certificate).is_ok_and(|(_, read)| read.issuer().as_raw() == self.subject)
+        parse_x509_certificate(certificate).is_ok_and(|(_, parsed)| parsed.issuer().as_raw() == self.subject)
     }
 }
 
 impl Site {
     /// Returns the CA only if mail clients currently need it, so that nobody is asked to trust it unnecessarily.
     pub(super) fn needed_authority(&self) -> Option<&Authority> {
-        let mut names = self.local.config.service.all_names().into_iter();
-        let shown = |name: Domain| self.certificate.for_name(Some(name.as_str())).certified;
-        let is_needed = names.any(|name| self.authority.has_issued(&shown(name).cert[0]));
+        let mut names = self.node.config.service.all_names().into_iter();
+        let served_certificate = |name: Domain| self.certificate.for_name(Some(name.as_str())).certified_key;
+        let is_needed = names.any(|name| self.authority.has_issued(&served_certificate(name).cert[0]));
         is_needed.then_some(&self.authority)
     }
 }

@@ -12,7 +12,7 @@ use cluster_directory::{Event, Subject};
 use mail_model::NodeId;
 use node_base::events::EventKind;
 
-use super::limits::{HISTORY_ITEMS_MAX, TROUBLES_JOINED_WITHIN};
+use super::limits::{HISTORY_ITEMS_MAX, INCIDENT_MERGE_WINDOW};
 
 /// One history item.
 pub(super) struct HistoryItem {
@@ -44,22 +44,26 @@ struct Incident {
 struct Incidents(Vec<Incident>);
 
 /// Summarizes `events` for the users of a cluster with `node_count` nodes, oldest first.
-pub(super) fn of(mut events: Vec<Event>, nodes: usize, name_of: impl Fn(NodeId) -> String) -> Vec<HistoryItem> {
+pub(super) fn summarize(
+    mut events: Vec<Event>,
+    node_count: usize,
+    name_of: impl Fn(NodeId) -> String,
+) -> Vec<HistoryItem> {
     events.sort_by_key(|event| event.time_ms);
     let mut incidents = Incidents::default();
-    events.iter().for_each(|event| incidents.record(event, nodes));
-    incidents.0.retain(|episode| episode.unconfirmed_reporters.is_none());
+    events.iter().for_each(|event| incidents.record(event, node_count));
+    incidents.0.retain(|incident| incident.unconfirmed_reporters.is_none());
     let newest = &incidents.0[incidents.0.len().saturating_sub(HISTORY_ITEMS_MAX)..];
     let name_of = |node| name_of(node).trim_start_matches("former:").to_owned();
-    let to_item = |episode: &Incident| HistoryItem {
-        time_ms: episode.began_ms,
-        text: episode.text(name_of),
+    let to_item = |incident: &Incident| HistoryItem {
+        time_ms: incident.began_ms,
+        text: incident.text(name_of),
     };
     newest.iter().map(to_item).collect()
 }
 
 impl Incidents {
-    fn record(&mut self, event: &Event, nodes: usize) {
+    fn record(&mut self, event: &Event, node_count: usize) {
         use EventKind::{
             GroupRecovered, LevelRaised, NodeBack, NodeSilent, NodeStarted, NodeStops, ShelfBack, ShelfDamaged,
             ShelfFailed, ShelfHealthy, ShelfLinkDown, ShelfStalled,
@@ -70,20 +74,21 @@ impl Incidents {
         let (now_ms, disk) = (event.time_ms, Topic::Disk(event.node, event.subject));
         match (kind, event.subject) {
             (NodeStops, Subject::Node(node)) => {
-                self.0
-                    .retain(|old| old.topic != Topic::NodeDown(node) || old.unconfirmed_reporters.is_none());
-                let away = self.begin(Topic::NodeDown(node), now_ms, None);
-                away.is_planned |= away.began_ms == now_ms;
+                self.0.retain(|incident| {
+                    incident.topic != Topic::NodeDown(node) || incident.unconfirmed_reporters.is_none()
+                });
+                let outage = self.begin(Topic::NodeDown(node), now_ms, None);
+                outage.is_planned |= outage.began_ms == now_ms;
             }
             (NodeSilent, Subject::Node(node)) => {
-                let away = self.begin(Topic::NodeDown(node), now_ms, Some(BTreeSet::new()));
-                away.unconfirmed_reporters.take_if(|witnesses| {
-                    witnesses.insert(event.node);
-                    2 * witnesses.len() >= nodes
+                let outage = self.begin(Topic::NodeDown(node), now_ms, Some(BTreeSet::new()));
+                outage.unconfirmed_reporters.take_if(|reporters| {
+                    reporters.insert(event.node);
+                    2 * reporters.len() >= node_count
                 });
             }
             (NodeBack, Subject::Node(node)) => self.end(Topic::NodeDown(node), now_ms),
-            (NodeStarted, Subject::Node(node)) => self.started(node, now_ms),
+            (NodeStarted, Subject::Node(node)) => self.record_start(node, now_ms),
             (ShelfFailed | ShelfStalled | ShelfLinkDown | ShelfDamaged, _) => drop(self.begin(disk, now_ms, None)),
             (ShelfBack | ShelfHealthy, _) => self.end(disk, now_ms),
             (GroupRecovered, _) => self.begin(Topic::Recovered, now_ms, None).ended_ms = Some(now_ms),
@@ -94,13 +99,13 @@ impl Incidents {
 
     /// Returns the index of the topic's incident that is ongoing or has just ended.
     fn current(&self, topic: Topic, now_ms: u64) -> Option<usize> {
-        let is_recent = |ended_ms| u128::from(now_ms - ended_ms) < TROUBLES_JOINED_WITHIN.as_millis();
-        let last = self.0.iter().rposition(|episode| episode.topic == topic);
-        last.filter(|at| self.0[*at].ended_ms.is_none_or(is_recent))
+        let is_recent = |ended_ms| u128::from(now_ms - ended_ms) < INCIDENT_MERGE_WINDOW.as_millis();
+        let last = self.0.iter().rposition(|incident| incident.topic == topic);
+        last.filter(|index| self.0[*index].ended_ms.is_none_or(is_recent))
     }
 
     fn begin(&mut self, topic: Topic, now_ms: u64, unconfirmed_reporters: Option<BTreeSet<NodeId>>) -> &mut Incident {
-        let at = self.current(topic, now_ms).unwrap_or_else(|| {
+        let index = self.current(topic, now_ms).unwrap_or_else(|| {
             self.0.push(Incident {
                 topic,
                 began_ms: now_ms,
@@ -110,33 +115,33 @@ impl Incidents {
             });
             self.0.len() - 1
         });
-        self.0[at].ended_ms = None;
-        &mut self.0[at]
+        self.0[index].ended_ms = None;
+        &mut self.0[index]
     }
 
     fn end(&mut self, topic: Topic, now_ms: u64) {
-        if let Some(at) = self.current(topic, now_ms) {
-            self.0[at].ended_ms.get_or_insert(now_ms);
+        if let Some(index) = self.current(topic, now_ms) {
+            self.0[index].ended_ms.get_or_insert(now_ms);
         }
     }
 
-    fn started(&mut self, node: NodeId, now_ms: u64) {
+    fn record_start(&mut self, node: NodeId, now_ms: u64) {
         // A restarted node never retracts what its previous process reported about other nodes.
-        let is_sole_reporter = |witnesses: &BTreeSet<NodeId>| witnesses.iter().eq([&node]);
+        let is_sole_reporter = |reporters: &BTreeSet<NodeId>| reporters.iter().eq([&node]);
         self.0
             .retain(|old| !old.unconfirmed_reporters.as_ref().is_some_and(is_sole_reporter));
         let topic = match self.current(Topic::NodeDown(node), now_ms) {
             Some(_) => Topic::NodeDown(node),
             None => Topic::Started(node),
         };
-        let episode = self.begin(topic, now_ms, None);
-        (episode.ended_ms, episode.unconfirmed_reporters) = (Some(now_ms), None);
+        let incident = self.begin(topic, now_ms, None);
+        (incident.ended_ms, incident.unconfirmed_reporters) = (Some(now_ms), None);
     }
 }
 
 impl Incident {
     fn text(&self, name_of: impl Fn(NodeId) -> String) -> String {
-        let what = match self.topic {
+        let description = match self.topic {
             Topic::NodeDown(node) if self.is_planned => {
                 format!("Server {} was shut down in an orderly way.", name_of(node))
             }
@@ -151,13 +156,16 @@ impl Incident {
             }
         };
         match self.ended_ms {
-            Some(ended_ms) => format!("{what} It was back {}.", after(ended_ms - self.began_ms)),
-            None => what,
+            Some(ended_ms) => format!(
+                "{description} It was back {}.",
+                describe_duration(ended_ms - self.began_ms)
+            ),
+            None => description,
         }
     }
 }
 
-fn after(ms: u64) -> String {
+fn describe_duration(ms: u64) -> String {
     match ms.div_ceil(60_000) {
         0..=1 => "within a minute".to_owned(),
         minutes @ 2..120 => format!("after {minutes} minutes"),
@@ -186,8 +194,8 @@ mod tests {
             text: "ann@a.org".to_owned(),
             evidence: Vec::new(),
         };
-        let happened = of(events.iter().map(event).collect(), 3, |node| format!("n{}", node.0[0]));
-        happened.into_iter().map(|one| one.text).collect()
+        let items = summarize(events.iter().map(event).collect(), 3, |node| format!("n{}", node.0[0]));
+        items.into_iter().map(|one| one.text).collect()
     }
 
     #[test]
@@ -216,8 +224,9 @@ mod tests {
 
     #[test]
     fn partitioned_node_reports_about_others_are_ignored() {
-        let cut = [(1, 3), (2, 3), (3, 1), (3, 2)];
-        let events = [(0, "node-silent"), (30, "node-back")].map(|(at, kind)| cut.map(|(by, of)| (at, by, kind, of)));
+        let partitioned_pairs = [(1, 3), (2, 3), (3, 1), (3, 2)];
+        let events = [(0, "node-silent"), (30, "node-back")]
+            .map(|(at, kind)| partitioned_pairs.map(|(by, of)| (at, by, kind, of)));
         assert_eq!(
             history_texts(&events.concat()),
             ["Server n3 stopped answering. It was back within a minute."]

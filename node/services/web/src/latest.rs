@@ -9,27 +9,27 @@ use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
 use tokio::time::Instant;
 
-use super::limits::MEASURED_EVERY;
+use super::limits::MEASUREMENT_INTERVAL;
 
 type Measurement<T> = Shared<BoxFuture<'static, Option<Arc<T>>>>;
 
 /// A shared, cached measurement.
-pub(super) struct Latest<T>(Mutex<Option<(Instant, Measurement<T>)>>);
+pub(super) struct MeasurementCache<T>(Mutex<Option<(Instant, Measurement<T>)>>);
 
-impl<T> Default for Latest<T> {
+impl<T> Default for MeasurementCache<T> {
     fn default() -> Self {
         Self(Mutex::new(None))
     }
 }
 
-impl<T: Send + Sync + 'static> Latest<T> {
+impl<T: Send + Sync + 'static> MeasurementCache<T> {
     /// Returns the cached result, or runs `measure` if the cached result is stale. Yields `None` after a panic. The measurement
     /// continues if the caller is dropped.
     pub(super) fn get(&self, measure: impl Future<Output = T> + Send + 'static) -> Measurement<T> {
         let mut latest = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        latest.take_if(|(began, _)| began.elapsed() >= MEASURED_EVERY);
+        latest.take_if(|(started_at, _)| started_at.elapsed() >= MEASUREMENT_INTERVAL);
         let begin = || {
-            let task = tokio::spawn(measure).map(|ended| ended.ok().map(Arc::new));
+            let task = tokio::spawn(measure).map(|result| result.ok().map(Arc::new));
             (Instant::now(), task.boxed().shared())
         };
         latest.get_or_insert_with(begin).1.clone()
@@ -46,18 +46,18 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn requests_share_one_measurement_even_if_clients_disconnect() {
-        static BEGUN: AtomicU32 = AtomicU32::new(0);
+        static STARTED_COUNT: AtomicU32 = AtomicU32::new(0);
         let measure = async || {
-            let number = BEGUN.fetch_add(1, Ordering::Relaxed);
-            sleep(MEASURED_EVERY / 2).await;
+            let number = STARTED_COUNT.fetch_add(1, Ordering::Relaxed);
+            sleep(MEASUREMENT_INTERVAL / 2).await;
             number
         };
-        let latest = Latest::default();
+        let latest = MeasurementCache::default();
         for _ in 0..100 {
             assert_eq!(latest.get(measure()).now_or_never(), None);
         }
         assert_eq!(latest.get(measure()).await, Some(0.into()));
-        advance(MEASURED_EVERY / 2).await;
+        advance(MEASUREMENT_INTERVAL / 2).await;
         assert_eq!(latest.get(measure()).await, Some(1.into()));
     }
 }

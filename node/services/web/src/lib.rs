@@ -14,7 +14,6 @@ mod account;
 mod admin;
 mod authority;
 mod context;
-mod front;
 mod history;
 mod latest;
 pub mod limits;
@@ -22,6 +21,7 @@ mod mta_sts;
 mod redirect;
 mod reports;
 mod server;
+mod service_page;
 mod settings;
 
 use std::sync::Arc;
@@ -44,7 +44,7 @@ use rustls::ServerConfig;
 
 use self::authority::Authority;
 pub use self::context::WebContext;
-use self::latest::Latest;
+use self::latest::MeasurementCache;
 use self::redirect::Origin;
 use self::reports::Reports;
 pub use self::server::WebServer;
@@ -56,13 +56,13 @@ const HSTS_VALUE: HeaderValue = HeaderValue::from_static("max-age=15552000");
 /// State shared by all pages.
 struct Site {
     context: Arc<WebContext>,
-    local: Arc<NodeContext>,
+    node: Arc<NodeContext>,
     certificate: Arc<ServiceCertificate>,
     servers: Vec<Server>,
     authority: Authority,
     selftest: Selftest,
-    measured: Latest<front::Measured>,
-    passes: SignInTokenVerifier,
+    measurement_cache: MeasurementCache<service_page::Measurements>,
+    token_verifier: SignInTokenVerifier,
     reports: Reports,
 }
 
@@ -72,43 +72,48 @@ struct Site {
 /// When the certificate of the CA cannot be read.
 pub fn server(
     context: &Arc<WebContext>,
-    (local, report): (&Arc<NodeContext>, ReportFn),
+    (node_context, report): (&Arc<NodeContext>, ReportFn),
     (acme, certificate): (&Acme, Arc<ServiceCertificate>),
     (node, credentials): (&NodeConfig, &Credentials),
     tls: ServerConfig,
 ) -> anyhow::Result<WebServer> {
-    let service = &local.config.service;
-    let port = node.listeners.get(&Listener::Https).map(|at| at.port);
-    let plain = redirect::routes(port.map(|port| Origin::new(service.all_names(), port)));
-    let plain = plain.merge(acme::routes(acme));
-    let secure = match port {
-        Some(port) => Site::new(context, (local, report), certificate, node, credentials)?.routes(port),
+    let service = &node_context.config.service;
+    let port = node.listeners.get(&Listener::Https).map(|listener| listener.port);
+    let http_routes = redirect::routes(port.map(|port| Origin::new(service.all_names(), port)));
+    let http_routes = http_routes.merge(acme::routes(acme));
+    let https_routes = match port {
+        Some(port) => Site::new(context, (node_context, report), certificate, node, credentials)?.routes(port),
         None => Router::new(),
     };
-    Ok(WebServer::new(plain, secure, tls, service.trusted_from.clone()))
+    Ok(WebServer::new(
+        http_routes,
+        https_routes,
+        tls,
+        service.trusted_from.clone(),
+    ))
 }
 
 impl Site {
     fn new(
         context: &Arc<WebContext>,
-        (local, report): (&Arc<NodeContext>, ReportFn),
+        (node_context, report): (&Arc<NodeContext>, ReportFn),
         certificate: Arc<ServiceCertificate>,
         node: &NodeConfig,
         credentials: &Credentials,
     ) -> anyhow::Result<Self> {
         Ok(Self {
             context: context.clone(),
-            local: local.clone(),
+            node: node_context.clone(),
             certificate,
-            servers: settings::servers(&local.config.service, node),
+            servers: settings::servers(&node_context.config.service, node),
             authority: Authority::load(&node.authority())?,
             selftest: Selftest::new(&node.authority())?,
-            measured: Latest::default(),
-            passes: SignInTokenVerifier::new(credentials)?,
+            measurement_cache: MeasurementCache::default(),
+            token_verifier: SignInTokenVerifier::new(credentials)?,
             reports: Reports {
-                local: local.clone(),
-                report,
-                calls: NodeCalls::new(credentials, local)?,
+                node: node_context.clone(),
+                local_report: report,
+                calls: NodeCalls::new(credentials, node_context)?,
             },
         })
     }
@@ -119,16 +124,16 @@ impl Site {
             include_str!("../templates/style.css"),
         );
         let routes = Router::new()
-            .route("/", get(front::page))
+            .route("/", get(service_page::page))
             .route("/style.css", get(style))
             .route("/ca.crt", get(authority::download))
             .merge(admin::routes())
             .merge(account::routes(
                 self.context.clone(),
-                self.local.config.refuse_weak_passwords,
+                self.node.config.refuse_weak_passwords,
             ))
             .merge(settings::routes())
-            .merge(mta_sts::routes(self.local.config.service.mta_sts.as_ref()))
+            .merge(mta_sts::routes(self.node.config.service.mta_sts.as_ref()))
             .fallback(async || ErrorPage::new(StatusCode::NOT_FOUND, "There is no such page."))
             .with_state(Arc::new(self));
         // Send HSTS only on the standard port: a browser applies the header to all ports of a name, and a demo must not do that
@@ -150,7 +155,7 @@ impl Site {
 
     /// Formats a time in the cluster's time zone.
     fn time(&self, time_ms: u64) -> Time {
-        let time = self.context.zone.at(time_ms);
+        let time = self.context.zone.zoned_datetime(time_ms);
         Time {
             exact: time.strftime("%Y-%m-%dT%H:%M:%S%:z").to_string(),
             minute: time.strftime("%-d %B %Y, %H:%M %Z").to_string(),
@@ -186,10 +191,10 @@ impl ErrorPage {
 
 impl IntoResponse for ErrorPage {
     fn into_response(self) -> Response {
-        (self.status, Html(rendered(&self))).into_response()
+        (self.status, Html(render(&self))).into_response()
     }
 }
 
-fn rendered(template: &impl Template) -> String {
+fn render(template: &impl Template) -> String {
     template.render().expect("texts and numbers can be written to a string")
 }

@@ -2,64 +2,71 @@
 
 use std::time::Duration;
 
-use inspect::limits::{PROBE_ACCEPTED_WITHIN, PROBE_TALK_WITHIN};
+use inspect::limits::{PROBE_CONNECT_TIMEOUT, PROBE_SESSION_TIMEOUT};
 
 /// Maximum concurrent connections to the HTTP and HTTPS ports. They do not count against the limit for mail clients.
 pub const WEB_CONNECTIONS_MAX: usize = 1_024;
 /// Maximum concurrent web connections per client. A browser opens up to six, and many people can share one address.
 pub const WEB_CONNECTIONS_PER_CLIENT_MAX: usize = 64;
 /// Interval at which a client may open one more connection after it has used up its burst of `WEB_CONNECTIONS_PER_CLIENT_MAX`.
-pub const WEB_CONNECTION_EVERY: Duration = Duration::from_millis(50);
+pub const WEB_CONNECTION_INTERVAL: Duration = Duration::from_millis(50);
 /// Burst size of the per-client request rate limit.
-pub const WEB_REQUESTS_AT_ONCE: u64 = 200;
+pub const WEB_REQUEST_BURST_MAX: u64 = 200;
 /// The time in which the request burst is refilled.
-pub const WEB_REQUESTS_REFILLED_AFTER: Duration = Duration::from_secs(10);
+pub const WEB_REQUEST_REFILL_PERIOD: Duration = Duration::from_secs(10);
 /// Concurrent streams on one HTTP/2 connection.
 pub const WEB_STREAMS_MAX: u32 = 16;
 /// Maximum size of the headers of a request.
-pub const WEB_HEAD_BYTES_MAX: u32 = 16 << 10;
+pub const WEB_HEADER_BYTES_MAX: u32 = 16 << 10;
 /// Maximum size of the body of a request.
 pub const WEB_BODY_BYTES_MAX: usize = 16 << 10;
 /// HTTP/2 flow control window: body bytes that a client may send before the node reads them.
 pub const WEB_WINDOW_BYTES: u32 = 64 << 10;
 /// Timeout for an HTTP/1.1 client to send the headers of a request.
-pub const WEB_HEAD_WITHIN: Duration = Duration::from_secs(10);
+pub const WEB_HEADER_TIMEOUT: Duration = Duration::from_secs(10);
 /// Timeout for receiving the body of a request and producing its response.
-pub const WEB_ANSWER_WITHIN: Duration = Duration::from_secs(15);
+pub const WEB_RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
 /// How long a connection accepts new requests. The connection closes after the responses to these requests, whatever the client
 /// does.
-pub const WEB_CONNECTION_KEPT: Duration = Duration::from_secs(45);
+pub const WEB_CONNECTION_TTL: Duration = Duration::from_secs(45);
 
 /// Minimum interval between two measurements of the services. A node measures only when its page is requested.
-pub const MEASURED_EVERY: Duration = Duration::from_secs(10);
+pub const MEASUREMENT_INTERVAL: Duration = Duration::from_secs(10);
 /// Timeout for all mail groups to respond while a page is rendered. A leader failover takes less time.
-pub const GROUPS_ANSWER_WITHIN: Duration = Duration::from_secs(4);
+pub const GROUP_QUERY_TIMEOUT: Duration = Duration::from_secs(4);
 /// Maximum number of mail groups that a page queries concurrently.
-pub const GROUPS_ASKED_AT_ONCE: usize = 256;
+pub const GROUP_QUERY_CONCURRENCY: usize = 256;
 /// Timeout for another node's report for the administrator's page.
-pub const REPORT_WITHIN: Duration = Duration::from_secs(3);
+pub const NODE_REPORT_TIMEOUT: Duration = Duration::from_secs(3);
 /// Number of recent events from which the service page builds its history.
 pub const HISTORY_EVENTS_MAX: u32 = 2_000;
 /// Maximum number of items in the history on the service page.
 pub const HISTORY_ITEMS_MAX: usize = 20;
 /// A problem that recurs within this time is shown as one item.
-pub const TROUBLES_JOINED_WITHIN: Duration = Duration::from_secs(60);
+pub const INCIDENT_MERGE_WINDOW: Duration = Duration::from_secs(60);
 /// How long the newest announcement stays at the top of the page.
-pub const ANNOUNCEMENT_ON_TOP_FOR: Duration = Duration::from_secs(7 * 86_400);
+pub const ANNOUNCEMENT_PIN_PERIOD: Duration = Duration::from_secs(7 * 86_400);
 /// Timeout for the directory to commit an owner's change. After this timeout, the page says that the outcome is unknown.
-pub const OWNERS_CHANGE_WITHIN: Duration = Duration::from_secs(8);
+pub const ACCOUNT_CHANGE_TIMEOUT: Duration = Duration::from_secs(8);
 /// Timeout for rereading the app passwords after a change. A new app password is shown even if the list cannot be read.
-pub const OWNERS_LIST_WITHIN: Duration = Duration::from_secs(2);
+pub const APP_PASSWORD_LIST_TIMEOUT: Duration = Duration::from_secs(2);
 
-const _: () = assert!(OWNERS_CHANGE_WITHIN.as_secs() + OWNERS_LIST_WITHIN.as_secs() < WEB_ANSWER_WITHIN.as_secs());
-const _: () = assert!(PROBE_ACCEPTED_WITHIN.as_millis() + PROBE_TALK_WITHIN.as_millis() < MEASURED_EVERY.as_millis());
-const _: () = assert!(MEASURED_EVERY.as_millis() < WEB_ANSWER_WITHIN.as_millis());
+const _: () =
+    assert!(ACCOUNT_CHANGE_TIMEOUT.as_secs() + APP_PASSWORD_LIST_TIMEOUT.as_secs() < WEB_RESPONSE_TIMEOUT.as_secs());
+const _: () =
+    assert!(PROBE_CONNECT_TIMEOUT.as_millis() + PROBE_SESSION_TIMEOUT.as_millis() < MEASUREMENT_INTERVAL.as_millis());
+const _: () = assert!(MEASUREMENT_INTERVAL.as_millis() < WEB_RESPONSE_TIMEOUT.as_millis());
 const _: () = assert!(WEB_CONNECTIONS_PER_CLIENT_MAX < WEB_CONNECTIONS_MAX);
 const _: () = assert!(WEB_BODY_BYTES_MAX <= WEB_WINDOW_BYTES as usize);
 
 mail_model::limits_table!("node: web":
-    WEB_CONNECTIONS_MAX, WEB_CONNECTIONS_PER_CLIENT_MAX, WEB_CONNECTION_EVERY, WEB_REQUESTS_AT_ONCE,
-    WEB_REQUESTS_REFILLED_AFTER, WEB_STREAMS_MAX, WEB_HEAD_BYTES_MAX, WEB_BODY_BYTES_MAX, WEB_WINDOW_BYTES, WEB_HEAD_WITHIN,
-    WEB_ANSWER_WITHIN, WEB_CONNECTION_KEPT, MEASURED_EVERY, GROUPS_ANSWER_WITHIN, GROUPS_ASKED_AT_ONCE, REPORT_WITHIN,
-    HISTORY_EVENTS_MAX, HISTORY_ITEMS_MAX, TROUBLES_JOINED_WITHIN, ANNOUNCEMENT_ON_TOP_FOR, OWNERS_CHANGE_WITHIN, OWNERS_LIST_WITHIN,
+    WEB_CONNECTIONS_MAX, WEB_CONNECTIONS_PER_CLIENT_MAX, WEB_CONNECTION_INTERVAL as "WEB_CONNECTION_EVERY",
+    WEB_REQUEST_BURST_MAX as "WEB_REQUESTS_AT_ONCE", WEB_REQUEST_REFILL_PERIOD as "WEB_REQUESTS_REFILLED_AFTER",
+    WEB_STREAMS_MAX, WEB_HEADER_BYTES_MAX as "WEB_HEAD_BYTES_MAX", WEB_BODY_BYTES_MAX, WEB_WINDOW_BYTES,
+    WEB_HEADER_TIMEOUT as "WEB_HEAD_WITHIN", WEB_RESPONSE_TIMEOUT as "WEB_ANSWER_WITHIN",
+    WEB_CONNECTION_TTL as "WEB_CONNECTION_KEPT", MEASUREMENT_INTERVAL as "MEASURED_EVERY",
+    GROUP_QUERY_TIMEOUT as "GROUPS_ANSWER_WITHIN", GROUP_QUERY_CONCURRENCY as "GROUPS_ASKED_AT_ONCE",
+    NODE_REPORT_TIMEOUT as "REPORT_WITHIN", HISTORY_EVENTS_MAX, HISTORY_ITEMS_MAX,
+    INCIDENT_MERGE_WINDOW as "TROUBLES_JOINED_WITHIN", ANNOUNCEMENT_PIN_PERIOD as "ANNOUNCEMENT_ON_TOP_FOR",
+    ACCOUNT_CHANGE_TIMEOUT as "OWNERS_CHANGE_WITHIN", APP_PASSWORD_LIST_TIMEOUT as "OWNERS_LIST_WITHIN",
 );

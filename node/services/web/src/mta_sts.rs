@@ -17,7 +17,7 @@ pub(super) fn routes<S: Clone + Send + Sync + 'static>(policy: Option<&Policy>) 
         return Router::new();
     };
     let (hosts, text) = (Arc::<[_]>::from_iter(policy.hosts()), policy.text());
-    let answer = move |uri: Uri, headers: HeaderMap| async move {
+    let handler = move |uri: Uri, headers: HeaderMap| async move {
         let (result, status, body) = match requested_host(&uri, &headers).is_some_and(|name| hosts.contains(&name)) {
             true => ("served", StatusCode::OK, text),
             false => (
@@ -29,5 +29,5 @@ pub(super) fn routes<S: Clone + Send + Sync + 'static>(policy: Option<&Policy>) 
         metrics::counter!("holdfast_mta_sts_requests_total", "result" => result).increment(1);
         (status, body)
     };
-    Router::new().route(PATH, get(answer))
+    Router::new().route(PATH, get(handler))
 }

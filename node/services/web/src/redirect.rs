@@ -32,8 +32,8 @@ impl Origin {
 
 /// Returns the host name of the request, without the port.
 pub(super) fn requested_host(uri: &Uri, headers: &HeaderMap) -> Option<Domain> {
-    let of_header = || Authority::try_from(headers.get(header::HOST)?.as_bytes()).ok();
-    let authority = uri.authority().cloned().or_else(of_header)?;
+    let from_header = || Authority::try_from(headers.get(header::HOST)?.as_bytes()).ok();
+    let authority = uri.authority().cloned().or_else(from_header)?;
 
     Domain::new(authority.host()).ok()
 }
@@ -64,8 +64,8 @@ mod tests {
     fn location(host: &str, target: &str, port: u16) -> String {
         let names = ["mail.a.org", "old.a.org"].map(|name| Domain::new(name).unwrap());
         let (uri, headers) = (target.parse().unwrap(), [(header::HOST, host.parse().unwrap())]);
-        let asked = requested_host(&uri, &headers.into_iter().collect());
-        Origin::new(names.into(), port).location(asked.as_ref(), &uri)
+        let requested = requested_host(&uri, &headers.into_iter().collect());
+        Origin::new(names.into(), port).location(requested.as_ref(), &uri)
     }
 
     #[test]

@@ -11,12 +11,12 @@ use membership::context::{NodeContext, ReportFn};
 use membership::node_calls::NodeCalls;
 use tokio::time::timeout;
 
-use super::limits::REPORT_WITHIN;
+use super::limits::NODE_REPORT_TIMEOUT;
 
 /// Collects the reports of all nodes.
 pub(super) struct Reports {
-    pub(super) local: Arc<NodeContext>,
-    pub(super) report: ReportFn,
+    pub(super) node: Arc<NodeContext>,
+    pub(super) local_report: ReportFn,
     pub(super) calls: NodeCalls,
 }
 
@@ -28,15 +28,16 @@ impl Reports {
     }
 
     async fn node_report(&self, node: &NodeConfig) -> (String, Result<NodeReport, String>) {
-        let answer = timeout(REPORT_WITHIN, Box::pin(self.fetch_report(node))).await;
+        let answer = timeout(NODE_REPORT_TIMEOUT, Box::pin(self.fetch_report(node))).await;
         let answer = answer.context("timed out").flatten();
-        let silent = |error: anyhow::Error| format!("it does not answer {}: {}", self.local.name, error.root_cause());
-        (node.name.to_string(), answer.map_err(silent))
+        let describe_error =
+            |error: anyhow::Error| format!("it does not answer {}: {}", self.node.name, error.root_cause());
+        (node.name.to_string(), answer.map_err(describe_error))
     }
 
     async fn fetch_report(&self, node: &NodeConfig) -> anyhow::Result<NodeReport> {
-        if node.name.as_str() == self.local.name {
-            return Ok((self.report)());
+        if node.name.as_str() == self.node.name {
+            return Ok((self.local_report)());
         }
         self.calls.call(node, &GetNode {}).await
     }

@@ -20,15 +20,15 @@ use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto::Builder;
 use hyper_util::service::TowerToHyperService;
 use net::budget::{Client, RateLimiter};
-use net::limits::HANDSHAKE_WITHIN;
+use net::limits::HANDSHAKE_TIMEOUT;
 use rustls::ServerConfig;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 
 use super::limits::{
-    WEB_ANSWER_WITHIN, WEB_BODY_BYTES_MAX, WEB_CONNECTION_KEPT, WEB_HEAD_BYTES_MAX, WEB_HEAD_WITHIN,
-    WEB_REQUESTS_AT_ONCE, WEB_REQUESTS_REFILLED_AFTER, WEB_STREAMS_MAX, WEB_WINDOW_BYTES,
+    WEB_BODY_BYTES_MAX, WEB_CONNECTION_TTL, WEB_HEADER_BYTES_MAX, WEB_HEADER_TIMEOUT, WEB_REQUEST_BURST_MAX,
+    WEB_REQUEST_REFILL_PERIOD, WEB_RESPONSE_TIMEOUT, WEB_STREAMS_MAX, WEB_WINDOW_BYTES,
 };
 
 const HTTP_2: &[u8] = b"h2";
@@ -51,25 +51,26 @@ pub(super) struct ClientAddress(pub(super) IpAddr);
 /// The HTTP and HTTPS server. Cheap to clone.
 #[derive(Clone)]
 pub struct WebServer {
-    plain: Router,
-    secure: Router,
+    http_routes: Router,
+    https_routes: Router,
     tls: TlsAcceptor,
     trusted: Arc<Networks>,
-    requests: Arc<Mutex<RateLimiter>>,
+    request_limiter: Arc<Mutex<RateLimiter>>,
 }
 
 impl WebServer {
     /// Serves `http_routes` over HTTP and `https_routes` over HTTPS. Requests from `trusted` are not rate limited.
-    pub(super) fn new(plain: Router, secure: Router, mut tls: ServerConfig, trusted: Networks) -> Self {
+    pub(super) fn new(http_routes: Router, https_routes: Router, mut tls: ServerConfig, trusted: Networks) -> Self {
         tls.alpn_protocols = vec![HTTP_2.to_vec(), b"http/1.1".to_vec()];
-        let [plain, secure] = [plain, secure].map(|routes| routes.layer(DefaultBodyLimit::max(WEB_BODY_BYTES_MAX)));
-        let requests = RateLimiter::new(WEB_REQUESTS_AT_ONCE, WEB_REQUESTS_REFILLED_AFTER);
+        let [http_routes, https_routes] =
+            [http_routes, https_routes].map(|routes| routes.layer(DefaultBodyLimit::max(WEB_BODY_BYTES_MAX)));
+        let requests = RateLimiter::new(WEB_REQUEST_BURST_MAX, WEB_REQUEST_REFILL_PERIOD);
         Self {
-            plain,
-            secure,
+            http_routes,
+            https_routes,
             tls: Arc::new(tls).into(),
             trusted: Arc::new(trusted),
-            requests: Arc::new(Mutex::new(requests)),
+            request_limiter: Arc::new(Mutex::new(requests)),
         }
     }
 
@@ -80,10 +81,10 @@ impl WebServer {
     {
         if !is_secure {
             return self
-                .serve_http(builder().http1_only(), stream, &self.plain, client)
+                .serve_http(builder().http1_only(), stream, &self.http_routes, client)
                 .await;
         }
-        let stream = match timeout(HANDSHAKE_WITHIN, Box::pin(self.tls.accept(stream))).await {
+        let stream = match timeout(HANDSHAKE_TIMEOUT, Box::pin(self.tls.accept(stream))).await {
             Ok(Ok(stream)) => stream,
             Ok(Err(error)) => return tracing::debug!(%error, "a browser's TLS handshake failed"),
             Err(_) => return tracing::debug!("a browser's TLS handshake timed out"),
@@ -92,32 +93,32 @@ impl WebServer {
             Some(HTTP_2) => builder().http2_only(),
             _ => builder().http1_only(),
         };
-        Box::pin(self.serve_http(builder, stream, &self.secure, client)).await;
+        Box::pin(self.serve_http(builder, stream, &self.https_routes, client)).await;
     }
 
     async fn serve_http<S>(&self, builder: Builder<TokioExecutor>, stream: S, routes: &Router, address: IpAddr)
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
-        let client = Client::at(address, &self.trusted);
+        let client = Client::from_address(address, &self.trusted);
         let service = service_fn(|mut request: Request<Incoming>| {
             request.extensions_mut().insert(ClientAddress(address.to_canonical()));
             handle_request(routes.clone(), request, self.admit_request(client))
         });
         let mut connection = pin!(builder.serve_connection(TokioIo::new(stream), service));
-        if timeout(WEB_CONNECTION_KEPT, connection.as_mut()).await.is_err() {
+        if timeout(WEB_CONNECTION_TTL, connection.as_mut()).await.is_err() {
             connection.as_mut().graceful_shutdown();
             // Errors on an unauthenticated connection are not worth logging.
-            let _ = timeout(WEB_ANSWER_WITHIN, connection).await;
+            let _ = timeout(WEB_RESPONSE_TIMEOUT, connection).await;
         }
     }
 
     /// Applies the request rate limit. Returns whether the request is admitted.
     fn admit_request(&self, client: Client) -> bool {
-        let mut requests = self.requests.lock().unwrap_or_else(PoisonError::into_inner);
-        let is_admitted = requests.wait_time(client).is_zero();
+        let mut limiter = self.request_limiter.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_admitted = limiter.wait_time(client).is_zero();
         if is_admitted {
-            requests.charge(client, 1);
+            limiter.charge(client, 1);
         }
         is_admitted
     }
@@ -128,12 +129,12 @@ fn builder() -> Builder<TokioExecutor> {
     builder
         .http1()
         .timer(TokioTimer::new())
-        .header_read_timeout(WEB_HEAD_WITHIN)
-        .max_buf_size(WEB_HEAD_BYTES_MAX as usize);
+        .header_read_timeout(WEB_HEADER_TIMEOUT)
+        .max_buf_size(WEB_HEADER_BYTES_MAX as usize);
     builder
         .http2()
         .max_concurrent_streams(WEB_STREAMS_MAX)
-        .max_header_list_size(WEB_HEAD_BYTES_MAX)
+        .max_header_list_size(WEB_HEADER_BYTES_MAX)
         .initial_stream_window_size(WEB_WINDOW_BYTES)
         .initial_connection_window_size(WEB_WINDOW_BYTES);
     builder
@@ -141,9 +142,9 @@ fn builder() -> Builder<TokioExecutor> {
 
 async fn handle_request(routes: Router, request: Request<Incoming>, is_admitted: bool) -> Result<Response, Infallible> {
     let mut response = if is_admitted {
-        let late = (StatusCode::REQUEST_TIMEOUT, "This took too long. Try again.\n");
-        let answered = timeout(WEB_ANSWER_WITHIN, TowerToHyperService::new(routes).call(request)).await;
-        answered.unwrap_or_else(|_| Ok(late.into_response()))?
+        let timeout_response = (StatusCode::REQUEST_TIMEOUT, "This took too long. Try again.\n");
+        let result = timeout(WEB_RESPONSE_TIMEOUT, TowerToHyperService::new(routes).call(request)).await;
+        result.unwrap_or_else(|_| Ok(timeout_response.into_response()))?
     } else {
         let text = "Your network has sent too many requests. Try again in a few seconds.\n";
         (StatusCode::TOO_MANY_REQUESTS, text).into_response()
@@ -170,48 +171,48 @@ mod tests {
     }
 
     /// Returns what a client reads if it sends `request` and then waits.
-    async fn response_to(server: &WebServer, sent: &str) -> String {
-        let (mut near, far) = tokio::io::duplex(1 << 20);
-        near.write_all(sent.as_bytes()).await.unwrap();
-        server.serve(far, [192, 0, 2, 1].into(), false).await;
+    async fn response_to(server: &WebServer, request: &str) -> String {
+        let (mut client_side, server_side) = tokio::io::duplex(1 << 20);
+        client_side.write_all(request.as_bytes()).await.unwrap();
+        server.serve(server_side, [192, 0, 2, 1].into(), false).await;
         let mut text = String::new();
-        near.read_to_string(&mut text).await.unwrap();
+        client_side.read_to_string(&mut text).await.unwrap();
         text
     }
 
-    fn posting(announced: usize, sent: usize) -> String {
+    fn post_request(content_length: usize, body_bytes: usize) -> String {
         format!(
-            "POST / HTTP/1.1\r\ncontent-length: {announced}\r\n\r\n{}",
-            "x".repeat(sent)
+            "POST / HTTP/1.1\r\ncontent-length: {content_length}\r\n\r\n{}",
+            "x".repeat(body_bytes)
         )
     }
 
     #[tokio::test(start_paused = true)]
     async fn i16_every_response_forbids_caching() {
         let large = WEB_BODY_BYTES_MAX + 1;
-        for (sent, status) in [
-            (posting(1, 1), "200"),
+        for (request, status) in [
+            (post_request(1, 1), "200"),
             ("GET /other HTTP/1.1\r\n\r\n".to_owned(), "404"),
-            (posting(2, 1), "408"),
-            (posting(large, large), "413"),
+            (post_request(2, 1), "408"),
+            (post_request(large, large), "413"),
         ] {
-            let heard = response_to(&server(), &sent).await;
-            assert_eq!(&heard[9..12], status);
-            assert!(heard.contains("cache-control: no-store\r\n") && heard.contains("default-src 'none'"));
+            let response = response_to(&server(), &request).await;
+            assert_eq!(&response[9..12], status);
+            assert!(response.contains("cache-control: no-store\r\n") && response.contains("default-src 'none'"));
         }
     }
 
     #[tokio::test(start_paused = true)]
     async fn unauthenticated_client_is_limited_in_time_bytes_and_requests() {
-        let (server, began) = (server(), Instant::now());
+        let (server, start) = (server(), Instant::now());
         response_to(&server, "GET / HT").await;
-        assert_eq!(began.elapsed(), WEB_HEAD_WITHIN);
+        assert_eq!(start.elapsed(), WEB_HEADER_TIMEOUT);
         let long = format!(
             "GET / HTTP/1.1\r\nx: {}\r\n\r\n",
-            "x".repeat(4 * WEB_HEAD_BYTES_MAX as usize)
+            "x".repeat(4 * WEB_HEADER_BYTES_MAX as usize)
         );
         assert_eq!(&response_to(&server, &long).await[9..12], "431");
-        let heard = response_to(&server, &posting(0, 0).repeat(WEB_REQUESTS_AT_ONCE as usize + 5)).await;
-        assert_eq!(heard.matches("HTTP/1.1 429").count(), 5);
+        let response = response_to(&server, &post_request(0, 0).repeat(WEB_REQUEST_BURST_MAX as usize + 5)).await;
+        assert_eq!(response.matches("HTTP/1.1 429").count(), 5);
     }
 }

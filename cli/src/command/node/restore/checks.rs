@@ -18,7 +18,7 @@ use tokio_rustls::TlsConnector;
 use crate::admin_client::format_admin_address;
 use crate::bootstrap::LostNodeState;
 use crate::command::ca::AuthorityData;
-use crate::limits::CONNECT_WITHIN;
+use crate::limits::CONNECT_TIMEOUT;
 
 /// In CBOR, the first byte of a string of 16 bytes.
 const ID_TAG: u8 = 0x50;
@@ -29,51 +29,54 @@ const ID_TAG: u8 = 0x50;
 /// knows. Either of the two copies in the file is enough.
 fn owner<'i>(shelf: &ShelfDir, inventory: &'i Inventory) -> Option<&'i str> {
     let identity = fs::read(shelf.path.join(SHELF_IDENTITY_FILE)).ok()?;
-    let has = |id: NodeId| {
+    let contains_id = |id: NodeId| {
         let encoded = [&[ID_TAG], id.0.as_slice()].concat();
         identity.windows(encoded.len()).any(|part| part == encoded)
     };
-    let node = inventory.nodes.iter().find(|node| has(node.id))?;
+    let node = inventory.nodes.iter().find(|node| contains_id(node.id))?;
     Some(&node.name)
 }
 
 /// Fails if a shelf path of `node` holds a shelf of another node.
 pub(super) fn ensure_own_shelves(node: &NodeConfig, inventory: &Inventory) -> anyhow::Result<()> {
     let name = node.name.as_str();
-    let owned = |shelf: &ShelfDir| Some((shelf.path.display().to_string(), owner(shelf, inventory)?));
-    let found = Vec::from_iter(node.shelves.iter().filter_map(owned));
-    let Some((path, other)) = found.iter().find(|(_, owner)| *owner != name) else {
+    let path_and_owner = |shelf: &ShelfDir| Some((shelf.path.display().to_string(), owner(shelf, inventory)?));
+    let owners = Vec::from_iter(node.shelves.iter().filter_map(path_and_owner));
+    let Some((path, other_node)) = owners.iter().find(|(_, owner)| *owner != name) else {
         return Ok(());
     };
-    if found.iter().any(|(_, owner)| owner != other) {
-        bail!("{path} is a shelf of {other}, not of {name}: mount the right disk there, and repeat this");
+    if owners.iter().any(|(_, owner)| owner != other_node) {
+        bail!("{path} is a shelf of {other_node}, not of {name}: mount the right disk there, and repeat this");
     }
-    let paths = Vec::from_iter(found.iter().map(|(path, _)| path.as_str())).join(", ");
+    let paths = Vec::from_iter(owners.iter().map(|(path, _)| path.as_str())).join(", ");
     bail!(
-        "the shelves on this machine ({paths}) are those of {other}, not of {name}. To restore this machine, run holdfast \
-         node restore {other}. To make the files of {name} for another machine, add --out DIR"
+        "the shelves on this machine ({paths}) are those of {other_node}, not of {name}. To restore this machine, run holdfast \
+         node restore {other_node}. To make the files of {name} for another machine, add --out DIR"
     )
 }
 
 /// Fails if the node authenticates on its admin port. This needs no administrator certificate, which a new machine lacks.
 pub(super) async fn ensure_not_running(node: &NodeConfig, id: NodeId, ca_data: &AuthorityData) -> anyhow::Result<()> {
-    let Some(at) = node.listeners.get(&Listener::Admin) else {
+    let Some(listener) = node.listeners.get(&Listener::Admin) else {
         return Ok(());
     };
-    let known = KnownKeys::default();
-    known.set(&ca_data.inventory.keys);
-    let config = tls::anonymous_client_config(CertificateDer::from_pem_slice(ca_data.certificate.as_bytes())?, known)?;
+    let known_keys = KnownKeys::default();
+    known_keys.set(&ca_data.inventory.keys);
+    let config = tls::anonymous_client_config(
+        CertificateDer::from_pem_slice(ca_data.certificate.as_bytes())?,
+        known_keys,
+    )?;
     let handshake = async {
-        let stream = TcpStream::connect((node.host.as_str(), at.port)).await?;
+        let stream = TcpStream::connect((node.host.as_str(), listener.port)).await?;
         TlsConnector::from(Arc::new(config))
             .connect(tls::server_name(id), stream)
             .await
     };
-    let answers = timeout(CONNECT_WITHIN, handshake)
+    let is_answering = timeout(CONNECT_TIMEOUT, handshake)
         .await
         .is_ok_and(|stream| stream.is_ok());
     ensure!(
-        !answers,
+        !is_answering,
         "node {name} still answers at {}, and a restored {name} would lock it out. Check the name. If it is right, stop \
          {name} first, or add --accept-risk",
         format_admin_address(node),
@@ -94,28 +97,30 @@ pub(super) fn ensure_no_files(
     }
     let (name, dir) = (lost.node.name.as_str(), lost.state_dir.display());
     let files = Vec::from_iter(existing.iter().map(|path| path.display().to_string())).join(" ");
-    let delete = format!("delete these files, and repeat this: {files}");
+    let delete_advice = format!("delete these files, and repeat this: {files}");
     let chain = CertificateFiles::named(lost.state_dir, "node").read().ok();
     let id = chain.and_then(|(chain, _)| tls::peer_node(&chain).ok());
-    let Some(other) = inventory.nodes.iter().find(|node| Some(node.id) == id) else {
-        bail!("{dir} has files that are not those of a node of this cluster. If nobody needs them, {delete}");
+    let Some(owner_node) = inventory.nodes.iter().find(|node| Some(node.id) == id) else {
+        bail!("{dir} has files that are not those of a node of this cluster. If nobody needs them, {delete_advice}");
     };
-    let other = other.name.as_str();
-    if other == name {
-        bail!("{dir} has the files of {name} already: start the node. If they are damaged or out of date, {delete}");
+    let owner_node = owner_node.name.as_str();
+    if owner_node == name {
+        bail!(
+            "{dir} has the files of {name} already: start the node. If they are damaged or out of date, {delete_advice}"
+        );
     }
-    let here = fs::canonicalize(lost.state_dir).ok();
-    let at_home = config
-        .node(other)
-        .filter(|node| fs::canonicalize(&node.state_dir).ok() == here);
-    let mut shelves = at_home.into_iter().flat_map(|node| &node.shelves);
+    let canonical_dir = fs::canonicalize(lost.state_dir).ok();
+    let local_owner = config
+        .node(owner_node)
+        .filter(|node| fs::canonicalize(&node.state_dir).ok() == canonical_dir);
+    let mut shelves = local_owner.into_iter().flat_map(|node| &node.shelves);
     ensure!(
-        !shelves.any(|shelf| owner(shelf, inventory) == Some(other)),
-        "{dir} has the files of {other}, not of {name}, and the shelves of {other} are on this machine. To make the files of \
+        !shelves.any(|shelf| owner(shelf, inventory) == Some(owner_node)),
+        "{dir} has the files of {owner_node}, not of {name}, and the shelves of {owner_node} are on this machine. To make the files of \
          {name} for another machine, name an empty directory with --out"
     );
     bail!(
-        "{dir} has the files of {other}, not of {name}. If they were made by mistake, stop holdfast-node@{other} on this \
-         machine, {delete}"
+        "{dir} has the files of {owner_node}, not of {name}. If they were made by mistake, stop holdfast-node@{owner_node} on this \
+         machine, {delete_advice}"
     )
 }

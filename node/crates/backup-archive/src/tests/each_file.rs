@@ -17,19 +17,19 @@ enum Damage {
 }
 
 /// Three base snapshots that share packs, with the log between and after them.
-async fn populated_archive() -> (Rig, Arc<Memory>) {
-    let (rig, place) = Rig::in_memory().await;
-    for (at, log) in [(10, [15, 20]), (20, [25, 30]), (30, [33, END])] {
-        let (base, _) = rig.fill(Rig::start(at), &state_at(at)).await;
+async fn populated_archive() -> (TestArchive, Arc<MemoryDestination>) {
+    let (rig, destination) = TestArchive::in_memory().await;
+    for (index, log) in [(10, [15, 20]), (20, [25, 30]), (30, [33, END])] {
+        let (base, _) = rig.fill(TestArchive::start(index), &state_at(index)).await;
         base.finish().await.unwrap();
-        rig.log(at, log[0]).await;
-        rig.log(log[0], log[1]).await;
+        rig.write_segment(index, log[0]).await;
+        rig.write_segment(log[0], log[1]).await;
     }
     assert_eq!(rig.faults().await, [""; 0]);
     assert!(restore(&rig, END, state_at).await);
     // Two labels, three packs, and nine base snapshots and segments with their receipts.
-    assert_eq!(place.files().len(), 23);
-    (rig, place)
+    assert_eq!(destination.files().len(), 23);
+    (rig, destination)
 }
 
 fn state_at(at: u64) -> State {
@@ -38,32 +38,32 @@ fn state_at(at: u64) -> State {
 
 /// Every kind of damage to every file, at every `stride`th byte and the last one.
 fn cases(files: &Files, stride: usize) -> Vec<(String, Damage)> {
-    let of_file = |(name, bytes): (&String, &Bytes)| {
-        let places = (0..bytes.len()).step_by(stride).chain([bytes.len() - 1]);
-        let harms = places.flat_map(|at| [Damage::Cut(at), Damage::Flipped(at)]);
-        Vec::from_iter(harms.chain([Damage::Missing]).map(|harm| (name.clone(), harm)))
+    let cases_for_file = |(name, bytes): (&String, &Bytes)| {
+        let offsets = (0..bytes.len()).step_by(stride).chain([bytes.len() - 1]);
+        let damages = offsets.flat_map(|at| [Damage::Cut(at), Damage::Flipped(at)]);
+        Vec::from_iter(damages.chain([Damage::Missing]).map(|harm| (name.clone(), harm)))
     };
-    files.iter().flat_map(of_file).collect()
+    files.iter().flat_map(cases_for_file).collect()
 }
 
-fn apply(place: &Memory, whole: &Files, (name, harm): &(String, Damage)) {
-    place.files().clone_from(whole);
-    match *harm {
-        Damage::Missing => drop(place.files().remove(name)),
-        Damage::Cut(len) => place.files().get_mut(name).unwrap().truncate(len),
-        Damage::Flipped(at) => place.flip(name, at),
+fn apply(destination: &MemoryDestination, intact_files: &Files, (name, damage): &(String, Damage)) {
+    destination.files().clone_from(intact_files);
+    match *damage {
+        Damage::Missing => drop(destination.files().remove(name)),
+        Damage::Cut(len) => destination.files().get_mut(name).unwrap().truncate(len),
+        Damage::Flipped(at) => destination.flip(name, at),
     }
 }
 
 /// Reads the latest state as a new cluster does. Returns false if the reader reports any loss. Otherwise the state must be
 /// complete.
-async fn restore(rig: &Rig, end: u64, state_at: impl Fn(u64) -> State) -> bool {
+async fn restore(rig: &TestArchive, end: u64, state_at: impl Fn(u64) -> State) -> bool {
     let Ok((route, base)) = rig.reader.route(GROUP, u64::MAX).await else {
         return false;
     };
     let (mut at, mut state) = (route.base.entry.index.0, State::default());
     let expected = state_at(at);
-    for page in 0..base.pages() {
+    for page in 0..base.page_count() {
         let Ok(rows) = base.rows(page).await else { return false };
         state.rows.extend(rows);
     }
@@ -82,9 +82,9 @@ async fn restore(rig: &Rig, end: u64, state_at: impl Fn(u64) -> State) -> bool {
             entries
                 .iter()
                 .map(|(entry, _)| entry.clone())
-                .eq((at + 1..=step.upto.0).map(|index| noise(index, 20)))
+                .eq((at + 1..=step.last_index.0).map(|index| noise(index, 20)))
         );
-        at = step.upto.0;
+        at = step.last_index.0;
     }
     assert!(route.gap.is_some() || at == end, "it ends silently at {at}");
     route.gap.is_none()
@@ -92,16 +92,16 @@ async fn restore(rig: &Rig, end: u64, state_at: impl Fn(u64) -> State) -> bool {
 
 #[tokio::test(start_paused = true)]
 async fn check_finds_all_damage_and_restore_is_complete_or_reports_loss() {
-    let (rig, place) = populated_archive().await;
-    let whole = place.files().clone();
-    let (cases, mut restored) = (cases(&whole, STRIDE), 0);
+    let (rig, destination) = populated_archive().await;
+    let intact_files = destination.files().clone();
+    let (cases, mut restored) = (cases(&intact_files, STRIDE), 0);
     for case in &cases {
-        apply(&place, &whole, case);
-        let archive = Archive::open(place.clone()).await.unwrap();
-        let found = crate::check(&archive, None, &|_| ()).await.unwrap();
-        let is_named = found.faults.iter().any(|fault| fault.file == case.0);
+        apply(&destination, &intact_files, case);
+        let archive = Archive::open(destination.clone()).await.unwrap();
+        let report = crate::check(&archive, None, &|_| ()).await.unwrap();
+        let is_named = report.faults.iter().any(|fault| fault.file == case.0);
         assert!(
-            is_named || matches!(case.1, Damage::Missing) && !found.faults.is_empty(),
+            is_named || matches!(case.1, Damage::Missing) && !report.faults.is_empty(),
             "{case:?}"
         );
         restored += usize::from(restore(&rig, END, state_at).await);
@@ -111,18 +111,18 @@ async fn check_finds_all_damage_and_restore_is_complete_or_reports_loss() {
 
 #[tokio::test(start_paused = true)]
 async fn latest_state_is_repaired_within_the_documented_number_of_runs() {
-    let (rig, place) = populated_archive().await;
-    let whole = place.files().clone();
-    for case in &cases(&whole, 20 * STRIDE) {
-        apply(&place, &whole, case);
-        for at in END + 1..=END + VERIFY_RUNS {
-            rig.run(at, &state_at(END)).await.unwrap();
+    let (rig, destination) = populated_archive().await;
+    let intact_files = destination.files().clone();
+    for case in &cases(&intact_files, 20 * STRIDE) {
+        apply(&destination, &intact_files, case);
+        for index in END + 1..=END + VERIFY_RUNS {
+            rig.run(index, &state_at(END)).await.unwrap();
         }
         let last = END + VERIFY_RUNS;
         assert_eq!(rig.reader.route(GROUP, u64::MAX).await.unwrap().0.base, position(last));
         assert!(restore(&rig, last, |_| state_at(END)).await, "{case:?}");
         // Files are never overwritten, so a damaged label cannot be repaired and has to be reported.
-        let is_label = crate::place::LABELS.contains(&case.0.as_str());
+        let is_label = crate::destination::LABELS.contains(&case.0.as_str());
         assert_eq!(rig.writer.verify_base(GROUP, position(last)).await.is_err(), is_label);
     }
 }

@@ -3,21 +3,21 @@
 use std::path::Path;
 
 use super::*;
-use crate::base::Head;
-use crate::frame::{self, Front};
+use crate::base::BaseHead;
+use crate::destination::LABELS;
+use crate::frame::{self, FileHeader};
 use crate::names::PackName;
 use crate::pack::Packer;
-use crate::place::LABELS;
-use crate::{Flaw, SealingKey, segment};
+use crate::{FaultKind, SealingKey, segment};
 
 /// Two base snapshots, each with its own pack, and the log around the second snapshot.
-async fn populated_archive() -> Rig {
-    let rig = Rig::new().await;
-    rig.base(10, &State::of(1..=10)).await;
+async fn populated_archive() -> TestArchive {
+    let rig = TestArchive::new().await;
+    rig.write_base(10, &State::of(1..=10)).await;
     for after in [10, 15, 20, 25] {
-        rig.log(after, after + 5).await;
+        rig.write_segment(after, after + 5).await;
     }
-    rig.base(25, &State::of(1..=25)).await;
+    rig.write_base(25, &State::of(1..=25)).await;
     assert_eq!(rig.faults().await, [""; 0]);
     rig
 }
@@ -28,7 +28,7 @@ fn damage(file: &Path) {
     fs::write(file, bytes).unwrap();
 }
 
-fn cut(file: &Path) {
+fn truncate(file: &Path) {
     fs::File::options().write(true).open(file).unwrap().set_len(99).unwrap();
 }
 
@@ -43,13 +43,16 @@ fn leaf(file: &Path) -> &str {
 #[tokio::test]
 async fn check_reports_each_damaged_or_truncated_file() {
     for folder in ["bases", "log", "packs"] {
-        for (spoil, words) in [(damage as fn(&Path), "is damaged"), (cut, "is cut off after 99 bytes")] {
+        for (corrupt, expected_message) in [
+            (damage as fn(&Path), "is damaged"),
+            (truncate, "is cut off after 99 bytes"),
+        ] {
             let rig = populated_archive().await;
             let file = rig.files(folder).remove(1);
-            spoil(&file);
+            corrupt(&file);
             assert_eq!(
                 rig.faults().await[0],
-                format!("groups/0/{folder}/{} {words}", leaf(&file))
+                format!("groups/0/{folder}/{} {expected_message}", leaf(&file))
             );
         }
     }
@@ -65,7 +68,7 @@ async fn check_reports_missing_files() {
     assert!(faults[0].starts_with("groups/0/bases/1.1.25-25 lacks") && faults[0].ends_with(leaf(&pack)));
     assert_eq!(faults[1..], ["groups/0/log lacks the entries 16 to 20"]);
 
-    let mut start = Rig::start(30);
+    let mut start = TestArchive::start(30);
     start.groups.push(GroupId(4));
     rig.fill(start, &State::default()).await.0.finish().await.unwrap();
     assert_eq!(rig.faults().await.last().unwrap(), "groups/4/bases is missing");
@@ -74,13 +77,13 @@ async fn check_reports_missing_files() {
 #[tokio::test]
 async fn gap_caused_by_the_cluster_is_reported_but_is_not_a_fault() {
     let rig = populated_archive().await;
-    let mut start = Rig::start(40);
+    let mut start = TestArchive::start(40);
     start.ends_gap = true;
     rig.fill(start, &State::of([1])).await.0.finish().await.unwrap();
-    let found = crate::check(&rig.archive, None, &|_| ()).await.unwrap();
+    let report = crate::check(&rig.archive, None, &|_| ()).await.unwrap();
     let (after, until_ms) = (position(30), Some(40));
     assert_eq!(
-        (found.faults, found.gaps),
+        (report.faults, report.gaps),
         (vec![], vec![(GROUP, crate::Gap { after, until_ms })])
     );
 }
@@ -88,26 +91,26 @@ async fn gap_caused_by_the_cluster_is_reported_but_is_not_a_fault() {
 #[tokio::test]
 async fn reader_skips_an_incomplete_base_and_the_next_base_repairs_it() {
     let rig = populated_archive().await;
-    cut(&rig.files("packs")[1]);
+    truncate(&rig.files("packs")[1]);
     assert_eq!(rig.read(30).await, Ok((10, State::of(1..=10))));
-    rig.base(25, &State::of(1..=25)).await;
+    rig.write_base(25, &State::of(1..=25)).await;
     assert_eq!(rig.read(30).await, Ok((25, State::of(1..=25))));
 }
 
 #[tokio::test]
 async fn losing_a_shared_pack_of_bodies_does_not_affect_other_mail() {
-    let rig = Rig::new().await;
+    let rig = TestArchive::new().await;
     let mut state = State::default();
     // This base snapshot is complete, and no log continues from it.
-    rig.base(0, &state).await;
+    rig.write_base(0, &state).await;
     state.blobs.insert(LogIndex(1), noise(0, crate::limits::PACK_BYTES));
-    rig.base(1, &state).await;
+    rig.write_base(1, &state).await;
     let packs = rig.files("packs").into_iter();
     let large = packs.max_by_key(|pack| pack.metadata().unwrap().len()).unwrap();
-    for at in [10, 20] {
-        let mut later = State::of(2..=at);
+    for index in [10, 20] {
+        let mut later = State::of(2..=index);
         later.blobs.extend(state.blobs.clone());
-        rig.base(at, &later).await;
+        rig.write_base(index, &later).await;
     }
     remove(&large);
     assert_eq!(rig.read(30).await, Ok((20, State::of(2..=20))));
@@ -117,11 +120,11 @@ async fn losing_a_shared_pack_of_bodies_does_not_affect_other_mail() {
 #[tokio::test]
 async fn either_label_copy_suffices_and_a_missing_copy_is_rewritten() {
     let rig = populated_archive().await;
-    let (place, first) = (Arc::new(Dir::new(rig.dir.path().to_owned())), LABELS[0]);
-    for (spoil, faults) in [(damage as fn(&Path), 1), (remove, 0)] {
-        spoil(&rig.dir.path().join(first));
-        let again = Archive::create(place.clone(), rig.archive.label().clone()).await;
-        assert_eq!((again.err(), rig.faults().await.len()), (None, faults));
+    let (destination, first) = (Arc::new(Dir::new(rig.dir.path().to_owned())), LABELS[0]);
+    for (corrupt, faults) in [(damage as fn(&Path), 1), (remove, 0)] {
+        corrupt(&rig.dir.path().join(first));
+        let recreated = Archive::create(destination.clone(), rig.archive.label().clone()).await;
+        assert_eq!((recreated.err(), rig.faults().await.len()), (None, faults));
     }
 }
 
@@ -139,32 +142,32 @@ async fn a_reader_never_returns_changed_bytes() {
 
 #[tokio::test]
 async fn files_cannot_be_forged_with_only_the_public_key() {
-    let rig = Rig::new().await;
-    rig.base(1, &State::of([1])).await;
-    let name = rig.log(1, 2).await;
-    let real = rig.key.sealing_key().unwrap();
-    let forger = SealingKey::from_bytes(&[&real.to_bytes()[..32], &[0; 32]].concat()).unwrap();
+    let rig = TestArchive::new().await;
+    rig.write_base(1, &State::of([1])).await;
+    let name = rig.write_segment(1, 2).await;
+    let real_key = rig.key.sealing_key().unwrap();
+    let forger = SealingKey::from_bytes(&[&real_key.to_bytes()[..32], &[0; 32]].concat()).unwrap();
     let write = |file: &str, bytes: Bytes| fs::write(rig.dir.path().join(file), bytes).unwrap();
 
     let file = name.file(GROUP);
     write(&file, segment::encode(&file, &[], &forger).unwrap());
     assert_eq!(
         rig.reader.segment(GROUP, name).await,
-        Err(Flaw::Forged.into_error(&file))
+        Err(FaultKind::Forged.into_error(&file))
     );
 
     let (mut packer, file) = (Packer::default(), PackName::new(9).file(GROUP));
     packer
-        .seal(real.name_of(&noise(1, 1_000)), b"other bytes", &forger)
+        .seal(real_key.name_of(&noise(1, 1_000)), b"other bytes", &forger)
         .unwrap();
     write(&file, packer.finish(&file).unwrap());
     assert_eq!(rig.read(1).await, Ok((1, State::of([1]))), "it takes the other copy");
 
     let file = position(1).file(GROUP);
-    let (front, _) = Front::read_whole(rig.archive.place(), &file).await.unwrap();
+    let (header, _) = FileHeader::read_whole(rig.archive.destination(), &file).await.unwrap();
     write(
         &file,
-        frame::encode(&file, &front.head::<Head>().unwrap(), &[], Some(&forger)).unwrap(),
+        frame::encode(&file, &header.head::<BaseHead>().unwrap(), &[], Some(&forger)).unwrap(),
     );
-    assert_eq!(rig.read(1).await, Err(Flaw::Forged.into_error(&file)));
+    assert_eq!(rig.read(1).await, Err(FaultKind::Forged.into_error(&file)));
 }

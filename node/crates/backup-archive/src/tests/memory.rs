@@ -7,18 +7,18 @@ use std::sync::{Mutex, MutexGuard};
 use async_trait::async_trait;
 use bytes::Bytes;
 
-use crate::place::{FileMetadata, Listing, Place, PlaceError, PlaceErrorKind};
+use crate::destination::{Destination, DestinationError, DestinationErrorKind, FileMetadata, Listing};
 
 pub(super) type Files = BTreeMap<String, Bytes>;
 
 #[derive(Default)]
-pub(super) struct Memory {
+pub(super) struct MemoryDestination {
     files: Mutex<Files>,
     /// The files that were read in full.
     pub(super) reads: Mutex<Vec<String>>,
 }
 
-impl Memory {
+impl MemoryDestination {
     pub(super) fn files(&self) -> MutexGuard<'_, Files> {
         self.files.lock().unwrap()
     }
@@ -32,33 +32,33 @@ impl Memory {
             .collect()
     }
 
-    pub(super) fn flip(&self, name: &str, at: usize) {
+    pub(super) fn flip(&self, name: &str, offset: usize) {
         let mut files = self.files();
         let mut bytes = files[name].to_vec();
-        bytes[at] ^= 1 << (at % 8);
+        bytes[offset] ^= 1 << (offset % 8);
         files.insert(name.to_owned(), bytes.into());
     }
 }
 
-fn error(kind: PlaceErrorKind, name: &str) -> PlaceError {
+fn error(kind: DestinationErrorKind, name: &str) -> DestinationError {
     let text = format!("{name}: {kind:?}");
-    PlaceError { kind, text }
+    DestinationError { kind, text }
 }
 
 #[async_trait]
-impl Place for Memory {
-    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), PlaceError> {
+impl Destination for MemoryDestination {
+    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), DestinationError> {
         let mut files = self.files();
         if files.contains_key(name) {
-            return Err(error(PlaceErrorKind::Exists, name));
+            return Err(error(DestinationErrorKind::Exists, name));
         }
         files.insert(name.to_owned(), bytes);
         Ok(())
     }
 
-    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, PlaceError> {
+    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, DestinationError> {
         let bytes = self.files().get(name).cloned();
-        let bytes = bytes.ok_or_else(|| error(PlaceErrorKind::NotFound, name))?;
+        let bytes = bytes.ok_or_else(|| error(DestinationErrorKind::NotFound, name))?;
         let Some(Range { start, end }) = range else {
             self.reads.lock().unwrap().push(name.to_owned());
             return Ok(bytes);
@@ -66,7 +66,7 @@ impl Place for Memory {
         Ok(bytes.slice(start as usize..bytes.len().min(end as usize)))
     }
 
-    async fn list(&self, folder: &str) -> Result<Listing, PlaceError> {
+    async fn list(&self, folder: &str) -> Result<Listing, DestinationError> {
         let (prefix, mut listing) = (format!("{folder}/"), Listing::default());
         for (name, bytes) in self.files().iter() {
             let Some(rest) = name.strip_prefix(prefix.trim_start_matches('/')) else {
@@ -84,7 +84,7 @@ impl Place for Memory {
         Ok(listing)
     }
 
-    async fn delete(&self, name: &str) -> Result<(), PlaceError> {
+    async fn delete(&self, name: &str) -> Result<(), DestinationError> {
         self.files().remove(name);
         Ok(())
     }

@@ -17,10 +17,10 @@ use bytes::Bytes;
 use mail_model::{ClusterId, EntryId, GroupId, Level, LevelMark, LogIndex, LogPosition, ReplicaId};
 use tempfile::TempDir;
 
-use self::memory::Memory;
+use self::memory::MemoryDestination;
+use crate::destination::Dir;
 use crate::names::FileName;
-use crate::place::Dir;
-use crate::{Archive, ArchiveError, BackupKey, BaseStart, BaseWriter, Label, Place, Reader, SegmentName, Writer};
+use crate::{Archive, ArchiveError, BackupKey, BaseStart, BaseWriter, Destination, Label, Reader, SegmentName, Writer};
 
 const GROUP: GroupId = GroupId::SYSTEM;
 
@@ -62,7 +62,7 @@ impl State {
     }
 }
 
-struct Rig {
+struct TestArchive {
     dir: TempDir,
     key: BackupKey,
     archive: Archive,
@@ -70,33 +70,33 @@ struct Rig {
     reader: Reader,
 }
 
-impl Rig {
+impl TestArchive {
     async fn new() -> Self {
         let dir = TempDir::new().unwrap();
-        Self::at(Arc::new(Dir::new(dir.path().to_owned())), dir).await
+        Self::in_destination(Arc::new(Dir::new(dir.path().to_owned())), dir).await
     }
 
     /// An in-memory archive, in which each base snapshot verifies only its subset of packs. `dir` stays empty.
-    async fn in_memory() -> (Self, Arc<Memory>) {
-        let place = Arc::new(Memory::default());
-        let mut rig = Self::at(place.clone(), TempDir::new().unwrap()).await;
+    async fn in_memory() -> (Self, Arc<MemoryDestination>) {
+        let destination = Arc::new(MemoryDestination::default());
+        let mut rig = Self::in_destination(destination.clone(), TempDir::new().unwrap()).await;
         rig.writer.verify_all_bytes = 0;
-        (rig, place)
+        (rig, destination)
     }
 
-    async fn at(place: Arc<dyn Place>, dir: TempDir) -> Self {
+    async fn in_destination(destination: Arc<dyn Destination>, dir: TempDir) -> Self {
         // A fixed key, because the key determines the chunk boundaries of rows.
         let key = BackupKey::for_test(1);
-        let sealing = key.sealing_key().unwrap();
+        let sealing_key = key.sealing_key().unwrap();
         let label = Label {
             cluster: ClusterId([1; 16]),
-            key: sealing.id(),
+            key: sealing_key.id(),
             sealed_key: Vec::new(),
             sealed_authority_key: String::new(),
         };
-        let archive = Archive::create(place, label).await.unwrap();
+        let archive = Archive::create(destination, label).await.unwrap();
         Self {
-            writer: Writer::new(archive.clone(), sealing).unwrap(),
+            writer: Writer::new(archive.clone(), sealing_key).unwrap(),
             reader: Reader::new(archive.clone(), key.clone()).unwrap(),
             dir,
             key,
@@ -104,10 +104,10 @@ impl Rig {
         }
     }
 
-    fn start(at: u64) -> BaseStart {
+    fn start(index: u64) -> BaseStart {
         BaseStart {
             group: GROUP,
-            position: position(at),
+            position: position(index),
             level: LevelMark::of(Level::MAX_SUPPORTED),
             groups: vec![GROUP],
             ends_gap: false,
@@ -116,30 +116,30 @@ impl Rig {
 
     /// Adds a whole state to a new base snapshot. Returns the writer, and how many blobs the writer requested.
     async fn fill(&self, start: BaseStart, state: &State) -> (BaseWriter, usize) {
-        let mut base = self.writer.base(start, &|| ()).await.unwrap();
+        let mut base = self.writer.begin_base(start, &|| ()).await.unwrap();
         base.add_rows(state.rows.clone().into_iter().collect()).await.unwrap();
-        let lacking = base.add_known_blobs(&state.blobs.keys().copied().collect::<Vec<_>>());
-        let records = lacking.iter().map(|index| (*index, Some(state.blobs[index].clone())));
+        let missing = base.add_known_blobs(&state.blobs.keys().copied().collect::<Vec<_>>());
+        let records = missing.iter().map(|index| (*index, Some(state.blobs[index].clone())));
         base.add_blobs(records.collect()).await.unwrap();
-        (base, lacking.len())
+        (base, missing.len())
     }
 
     /// Writes a base snapshot as if at its log timestamp. Returns the bytes added, and how many blobs the writer requested.
-    async fn base(&self, at: u64, state: &State) -> (u64, usize) {
-        let (base, asked) = self.fill(Self::start(at), state).await;
+    async fn write_base(&self, index: u64, state: &State) -> (u64, usize) {
+        let (base, requested) = self.fill(Self::start(index), state).await;
         let added = base.finish().await.unwrap();
-        let file = fs::File::open(self.dir.path().join(position(at).file(GROUP))).unwrap();
-        file.set_modified(UNIX_EPOCH + Duration::from_millis(at)).unwrap();
-        (added, asked)
+        let file = fs::File::open(self.dir.path().join(position(index).file(GROUP))).unwrap();
+        file.set_modified(UNIX_EPOCH + Duration::from_millis(index)).unwrap();
+        (added, requested)
     }
 
     /// Performs one backup run: archives one more entry, and a base snapshot of the state after that entry.
-    async fn run(&self, at: u64, state: &State) -> Result<u64, ArchiveError> {
-        self.log(at - 1, at).await;
-        self.fill(Self::start(at), state).await.0.finish().await
+    async fn run(&self, index: u64, state: &State) -> Result<u64, ArchiveError> {
+        self.write_segment(index - 1, index).await;
+        self.fill(Self::start(index), state).await.0.finish().await
     }
 
-    async fn log(&self, after: u64, last: u64) -> SegmentName {
+    async fn write_segment(&self, after: u64, last: u64) -> SegmentName {
         let name = SegmentName {
             last: position(last),
             after: position(after).entry,
@@ -147,7 +147,7 @@ impl Rig {
         };
         let entry = |index: u64| (noise(index, 20), index.is_multiple_of(2).then(|| noise(index, 50)));
         let entries = (after + 1..=last).map(entry).collect();
-        self.writer.segment(GROUP, name, entries).await.unwrap();
+        self.writer.write_segment(GROUP, name, entries).await.unwrap();
         name
     }
 
@@ -155,14 +155,14 @@ impl Rig {
     async fn read(&self, moment_ms: u64) -> Result<(u64, State), ArchiveError> {
         let (route, base) = self.reader.route(GROUP, moment_ms).await?;
         let mut state = State::default();
-        for page in 0..base.pages() {
+        for page in 0..base.page_count() {
             state.rows.extend(base.rows(page).await?);
         }
-        let at = route.base.entry.index.0;
-        let indexes: Vec<_> = (0..=at).map(LogIndex).collect();
+        let base_index = route.base.entry.index.0;
+        let indexes: Vec<_> = (0..=base_index).map(LogIndex).collect();
         let records = indexes.iter().zip(base.blobs(&indexes).await?);
         state.blobs = records.filter_map(|(index, record)| Some((*index, record?))).collect();
-        Ok((at, state))
+        Ok((base_index, state))
     }
 
     /// The files in a folder of the group, by name.
@@ -175,11 +175,11 @@ impl Rig {
 
     /// Returns the faults of a check, and asserts that they are the same with and without the key.
     async fn faults(&self) -> Vec<String> {
-        let found = crate::check(&self.archive, None, &|_| ()).await.unwrap();
+        let report = crate::check(&self.archive, None, &|_| ()).await.unwrap();
         assert_eq!(
             crate::check(&self.archive, Some(&self.key), &|_| ()).await.unwrap(),
-            found
+            report
         );
-        found.faults.iter().map(ToString::to_string).collect()
+        report.faults.iter().map(ToString::to_string).collect()
     }
 }

@@ -3,46 +3,51 @@
 use super::*;
 use crate::limits::VERIFY_RUNS;
 use crate::receipt::Receipt;
-use crate::{Flaw, prune};
+use crate::{FaultKind, prune};
 
-async fn first_base(rig: &Rig, at: u64, state: &State) {
-    rig.fill(Rig::start(at), state).await.0.finish().await.unwrap();
+async fn first_base(rig: &TestArchive, index: u64, state: &State) {
+    rig.fill(TestArchive::start(index), state)
+        .await
+        .0
+        .finish()
+        .await
+        .unwrap();
 }
 
-fn flip_last(place: &Memory, name: &str) {
-    let len = place.files()[name].len();
-    place.flip(name, len - 1);
+fn flip_last(destination: &MemoryDestination, name: &str) {
+    let len = destination.files()[name].len();
+    destination.flip(name, len - 1);
 }
 
-fn flip_middle(place: &Memory, name: &str) {
-    let len = place.files()[name].len();
-    place.flip(name, len / 2);
+fn flip_middle(destination: &MemoryDestination, name: &str) {
+    let len = destination.files()[name].len();
+    destination.flip(name, len / 2);
 }
 
 #[tokio::test]
 async fn each_run_verifies_a_subset_and_a_full_rotation_covers_each_pack_once() {
-    let (rig, place) = Rig::in_memory().await;
+    let (rig, destination) = TestArchive::in_memory().await;
     first_base(&rig, 1, &State::of([1])).await;
-    for at in 2..=40 {
-        rig.run(at, &State::of(1..=at)).await.unwrap();
+    for index in 2..=40 {
+        rig.run(index, &State::of(1..=index)).await.unwrap();
     }
     let mut read = Vec::new();
-    for at in 41..=40 + VERIFY_RUNS {
-        place.reads.lock().unwrap().clear();
-        rig.run(at, &State::of(1..=40)).await.unwrap();
-        let mut reads = place.reads.lock().unwrap().clone();
+    for index in 41..=40 + VERIFY_RUNS {
+        destination.reads.lock().unwrap().clear();
+        rig.run(index, &State::of(1..=40)).await.unwrap();
+        let mut reads = destination.reads.lock().unwrap().clone();
         reads.retain(|name| name.contains("/packs/"));
         assert!(reads.len() < 40);
         read.extend(reads);
     }
     read.sort();
-    assert_eq!(read, place.names("/packs/"));
+    assert_eq!(read, destination.names("/packs/"));
 }
 
 #[tokio::test]
 async fn a_small_group_is_repaired_by_the_next_run_and_only_once() {
-    let (rig, state) = (Rig::new().await, State::of(1..=10));
-    rig.base(10, &state).await;
+    let (rig, state) = (TestArchive::new().await, State::of(1..=10));
+    rig.write_base(10, &state).await;
     let pack = rig.files("packs").remove(0);
     let mut bytes = fs::read(&pack).unwrap();
     bytes[5_000] ^= 1;
@@ -55,15 +60,15 @@ async fn a_small_group_is_repaired_by_the_next_run_and_only_once() {
 
 #[tokio::test]
 async fn pack_of_an_interrupted_base_is_verified_before_reuse() {
-    let (rig, place) = Rig::in_memory().await;
+    let (rig, destination) = TestArchive::in_memory().await;
     first_base(&rig, 1, &State::of([1])).await;
-    let before = place.files().clone();
+    let before = destination.files().clone();
     // Repeat for each subset of packs.
     for _ in 0..VERIFY_RUNS {
-        place.files().clone_from(&before);
+        destination.files().clone_from(&before);
         first_base(&rig, 9, &State::of(1..=9)).await;
-        place.files().retain(|name, _| !name.ends_with("1.1.9-9"));
-        flip_middle(&place, &place.names("/packs/9-")[0]);
+        destination.files().retain(|name, _| !name.ends_with("1.1.9-9"));
+        flip_middle(&destination, &destination.names("/packs/9-")[0]);
         first_base(&rig, 10, &State::of(1..=9)).await;
         assert!(rig.read(10).await == Ok((10, State::of(1..=9))));
     }
@@ -71,63 +76,68 @@ async fn pack_of_an_interrupted_base_is_verified_before_reuse() {
 
 #[tokio::test]
 async fn reader_falls_back_to_an_older_copy_of_a_damaged_or_missing_piece() {
-    let ((rig, place), state) = (Rig::in_memory().await, State::of(1..=10));
+    let ((rig, destination), state) = (TestArchive::in_memory().await, State::of(1..=10));
     first_base(&rig, 10, &state).await;
-    let older = place.files().clone();
-    place.files().retain(|name, _| !name.contains("/packs/"));
+    let older = destination.files().clone();
+    destination.files().retain(|name, _| !name.contains("/packs/"));
     rig.run(11, &state).await.unwrap();
-    place.files().extend(older);
-    let [older, later] = <[String; 2]>::try_from(place.names("/packs/")).unwrap();
+    destination.files().extend(older);
+    let [older, later] = <[String; 2]>::try_from(destination.names("/packs/")).unwrap();
     // Damage a body in one pack, and the list of bodies in the other pack.
-    flip_middle(&place, &later);
-    flip_last(&place, &older);
+    flip_middle(&destination, &later);
+    flip_last(&destination, &older);
     assert!(rig.read(11).await == Ok((11, state.clone())));
 
     let (_, base) = rig.reader.route(GROUP, 11).await.unwrap();
-    let gone = place.files().remove(&later).unwrap();
+    let removed_pack = destination.files().remove(&later).unwrap();
     assert_eq!(base.blobs(&[LogIndex(1)]).await, Ok(vec![Some(noise(1, 1_000))]));
-    place.files().insert(later.clone(), gone);
-    flip_middle(&place, &older);
-    assert_eq!(rig.read(11).await, Err(Flaw::Damaged.into_error(&later)));
+    destination.files().insert(later.clone(), removed_pack);
+    flip_middle(&destination, &older);
+    assert_eq!(rig.read(11).await, Err(FaultKind::Damaged.into_error(&later)));
 }
 
 #[tokio::test]
 async fn existing_file_is_accepted_only_if_intact_and_identical() {
-    let ((rig, place), state) = (Rig::in_memory().await, State::of(1..=3));
+    let ((rig, destination), state) = (TestArchive::in_memory().await, State::of(1..=3));
     first_base(&rig, 3, &state).await;
-    let name = rig.log(3, 4).await;
+    let name = rig.write_segment(3, 4).await;
     let (base, segment) = (position(3).file(GROUP), name.file(GROUP));
-    let again = async |state: &State| rig.fill(Rig::start(3), state).await.0.finish().await;
-    assert_eq!(again(&state).await, Ok(0));
-    assert_eq!(rig.writer.segment(GROUP, name, Vec::new()).await, Ok(0));
-    assert_eq!(again(&State::of([1])).await, Err(ArchiveError::NameTaken(base.clone())));
+    let rewrite_base = async |state: &State| rig.fill(TestArchive::start(3), state).await.0.finish().await;
+    assert_eq!(rewrite_base(&state).await, Ok(0));
+    assert_eq!(rig.writer.write_segment(GROUP, name, Vec::new()).await, Ok(0));
+    assert_eq!(
+        rewrite_base(&State::of([1])).await,
+        Err(ArchiveError::NameTaken(base.clone()))
+    );
 
-    place.files().get_mut(&base).unwrap().truncate(50);
-    flip_last(&place, &segment);
-    assert_eq!(again(&state).await, Err(Flaw::CutOff(50).into_error(&base)));
+    destination.files().get_mut(&base).unwrap().truncate(50);
+    flip_last(&destination, &segment);
+    assert_eq!(rewrite_base(&state).await, Err(FaultKind::CutOff(50).into_error(&base)));
     assert_eq!(
         rig.writer.verify_base(GROUP, position(3)).await,
-        Err(Flaw::CutOff(50).into_error(&base))
+        Err(FaultKind::CutOff(50).into_error(&base))
     );
     assert_eq!(
-        rig.writer.segment(GROUP, name, Vec::new()).await,
-        Err(Flaw::Damaged.into_error(&segment))
+        rig.writer.write_segment(GROUP, name, Vec::new()).await,
+        Err(FaultKind::Damaged.into_error(&segment))
     );
 }
 
 #[tokio::test]
 async fn a_body_that_no_replica_had_is_a_fault_until_a_base_has_it() {
-    let (rig, _) = Rig::in_memory().await;
-    let (mut base, _) = rig.fill(Rig::start(2), &State::of([1])).await;
+    let (rig, _) = TestArchive::in_memory().await;
+    let (mut base, _) = rig.fill(TestArchive::start(2), &State::of([1])).await;
     base.add_blobs(vec![(LogIndex(2), None)]).await.unwrap();
     base.finish().await.unwrap();
     assert_eq!(rig.writer.verify_base(GROUP, position(2)).await, Ok(1));
     assert_eq!(
         rig.faults().await,
-        [Flaw::LacksBodies(1).into_error("groups/0/bases/1.1.2-2").to_string()]
+        [FaultKind::LacksBodies(1)
+            .into_error("groups/0/bases/1.1.2-2")
+            .to_string()]
     );
-    rig.log(2, 3).await;
-    let next = rig.writer.base(Rig::start(3), &|| ()).await.unwrap();
+    rig.write_segment(2, 3).await;
+    let next = rig.writer.begin_base(TestArchive::start(3), &|| ()).await.unwrap();
     assert!(next.was_lost(LogIndex(2)) && !next.was_lost(LogIndex(1)));
     rig.run(3, &State::of([1, 2])).await.unwrap();
     assert_eq!(rig.writer.verify_base(GROUP, position(3)).await, Ok(0));
@@ -136,17 +146,17 @@ async fn a_body_that_no_replica_had_is_a_fault_until_a_base_has_it() {
 
 #[tokio::test]
 async fn a_damaged_pack_keeps_the_last_copy_of_a_body_that_no_replica_has() {
-    let ((rig, place), state) = (Rig::in_memory().await, State::of(1..=10));
+    let ((rig, destination), state) = (TestArchive::in_memory().await, State::of(1..=10));
     first_base(&rig, 10, &state).await;
-    flip_middle(&place, &place.names("/packs/")[0]);
+    flip_middle(&destination, &destination.names("/packs/")[0]);
     let mut lost_blobs = Vec::new();
     for at in 11..=11 + VERIFY_RUNS {
-        rig.log(at - 1, at).await;
-        let mut base = rig.writer.base(Rig::start(at), &|| ()).await.unwrap();
+        rig.write_segment(at - 1, at).await;
+        let mut base = rig.writer.begin_base(TestArchive::start(at), &|| ()).await.unwrap();
         base.add_rows(state.rows.clone().into_iter().collect()).await.unwrap();
-        let lacking = base.add_known_blobs(&Vec::from_iter(state.blobs.keys().copied()));
+        let missing = base.add_known_blobs(&Vec::from_iter(state.blobs.keys().copied()));
         let record = |index: LogIndex| (index, (index.0 != 1).then(|| state.blobs[&index].clone()));
-        base.add_blobs(lacking.into_iter().map(record).collect()).await.unwrap();
+        base.add_blobs(missing.into_iter().map(record).collect()).await.unwrap();
         base.finish().await.unwrap();
         lost_blobs.push(rig.writer.verify_base(GROUP, position(at)).await.unwrap());
     }
@@ -159,64 +169,67 @@ async fn a_damaged_pack_keeps_the_last_copy_of_a_body_that_no_replica_has() {
 
 #[tokio::test(start_paused = true)]
 async fn segments_that_overlap_need_one_receipt_and_may_be_pruned_without_it() {
-    let (rig, place) = Rig::in_memory().await;
+    let (rig, destination) = TestArchive::in_memory().await;
     first_base(&rig, 10, &State::of([1])).await;
-    let first = rig.log(10, 15).await;
-    rig.log(10, 25).await;
+    let first = rig.write_segment(10, 15).await;
+    rig.write_segment(10, 25).await;
     let receipt = Receipt::Segment(first).file(GROUP);
-    let bytes = place.files().remove(&receipt).unwrap();
+    let bytes = destination.files().remove(&receipt).unwrap();
     assert_eq!(rig.faults().await, [""; 0]);
 
-    place.files().insert(receipt, bytes);
+    destination.files().insert(receipt, bytes);
     first_base(&rig, 20, &State::of([1])).await;
     // Delete the files but keep their receipts, as `prune` does in release 0.11.0.
     for file in [first.file(GROUP), position(10).file(GROUP)] {
-        place.files().remove(&file).unwrap();
+        destination.files().remove(&file).unwrap();
     }
-    place.files().remove(&Receipt::Base(position(10)).file(GROUP)).unwrap();
+    destination
+        .files()
+        .remove(&Receipt::Base(position(10)).file(GROUP))
+        .unwrap();
     assert_eq!(rig.faults().await, [""; 0]);
 }
 
 #[tokio::test]
 async fn stalled_log_is_reported_until_archiving_resumes() {
-    let (rig, _) = Rig::in_memory().await;
+    let (rig, _) = TestArchive::in_memory().await;
     first_base(&rig, 1, &State::of([1])).await;
-    rig.log(1, 5).await;
+    rig.write_segment(1, 5).await;
     rig.writer.record_stall(GROUP, position(5)).await.unwrap();
     assert_eq!(
         rig.faults().await,
-        [Flaw::EndsEarly(5).into_error("groups/0/log").to_string()]
+        [FaultKind::EndsEarly(5).into_error("groups/0/log").to_string()]
     );
-    rig.log(5, 6).await;
+    rig.write_segment(5, 6).await;
     assert_eq!(rig.faults().await, [""; 0]);
 }
 
 #[tokio::test]
 async fn a_damaged_base_after_a_gap_is_not_replaced_silently_by_an_older_one() {
-    let (rig, place) = Rig::in_memory().await;
+    let (rig, destination) = TestArchive::in_memory().await;
     first_base(&rig, 1, &State::of([1])).await;
     first_base(&rig, 9, &State::of([9])).await;
-    place.files().retain(|name, _| !name.starts_with("receipts/"));
-    flip_last(&place, &position(9).file(GROUP));
+    destination.files().retain(|name, _| !name.starts_with("receipts/"));
+    flip_last(&destination, &position(9).file(GROUP));
     let (route, _) = rig.reader.route(GROUP, u64::MAX).await.unwrap();
     assert_eq!(route.gap.map(|gap| gap.after), Some(position(1)));
 }
 
 #[tokio::test(start_paused = true)]
 async fn lost_receipts_are_rewritten_and_obsolete_ones_deleted_or_ignored() {
-    let (rig, place) = Rig::in_memory().await;
+    let (rig, destination) = TestArchive::in_memory().await;
     first_base(&rig, 1, &State::of([1])).await;
     rig.run(2, &State::of([2])).await.unwrap();
-    place.files().retain(|name, _| !name.starts_with("receipts/"));
+    destination.files().retain(|name, _| !name.starts_with("receipts/"));
     assert_eq!(rig.faults().await.len(), 3);
     rig.run(3, &State::of([3])).await.unwrap();
     assert_eq!(rig.faults().await, [""; 0]);
 
-    let mut receipts = place.files().clone();
+    let mut receipts = destination.files().clone();
     receipts.retain(|name, _| name.starts_with("receipts/"));
     prune(&rig.archive, GROUP, u64::MAX, false).await.unwrap();
-    assert_eq!(place.names("receipts/"), ["receipts/0/base-1.1.3-3"]);
+    assert_eq!(destination.names("receipts/"), ["receipts/0/base-1.1.3-3"]);
     // Restore the obsolete receipts, which release 0.11.0 does not delete.
-    place.files().extend(receipts);
+    destination.files().extend(receipts);
     assert_eq!(rig.faults().await, [""; 0]);
 }

@@ -45,7 +45,7 @@ mod tests {
     #[test]
     fn mail_is_deferred_until_the_account_is_active() {
         let mut replica = Replica::with_domain("a.org");
-        let account = replica.add("ann@a.org");
+        let account = replica.add_account("ann@a.org");
         assert_eq!(replica.resolve("ann@a.org"), Resolution::NotReady);
         replica.apply_ok(ActivateAccount { account });
         replica.apply_ok(ActivateAccount { account });
@@ -55,7 +55,7 @@ mod tests {
     #[test]
     fn activation_does_not_enable_a_disabled_account() {
         let mut replica = Replica::with_domain("a.org");
-        let account = replica.active("ann@a.org");
+        let account = replica.add_active_account("ann@a.org");
         replica.apply_ok(DisableAccount { account });
         assert!(matches!(
             replica.apply_rejected(ActivateAccount { account }),

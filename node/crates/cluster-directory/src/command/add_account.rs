@@ -7,7 +7,7 @@ use replication::{AppliedAt, KeyRange, StateTxn};
 
 use super::{ChangeReply, ensure_address_unused, ensure_credentials, ensure_own_domain, require_cluster};
 use crate::key;
-use crate::limits::FOUND_ROWS_MAX;
+use crate::limits::BOOTSTRAP_ROWS_MAX;
 use crate::record::{Account, AccountState, AddressOwner, Cluster, Credential, Group};
 use crate::rejection::{CommandError, Rejection};
 use crate::rows::{self, Rows};
@@ -27,12 +27,12 @@ pub struct AddAccount {
 }
 
 impl AddAccount {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let cluster = require_cluster(txn)?;
         ensure_own_domain(txn, self.address.domain())?;
         ensure_credentials(&self.credentials)?;
         if let Some((account, record)) = self.unfinished_account(txn)? {
-            return Ok(self.resume(txn, at, account, record));
+            return Ok(self.resume(txn, applied, account, record));
         }
         ensure_address_unused(txn, &self.address)?;
         let (group, mut record) = least_populated_group(txn)?;
@@ -50,7 +50,7 @@ impl AddAccount {
         record.accounts = record.accounts.saturating_add(1);
         rows::write(txn, key::group(group), &record);
         rows::write(txn, key::address(&self.address), &AddressOwner { account });
-        rows::write(txn, key::account(account), &self.record(group, at));
+        rows::write(txn, key::account(account), &self.new_record(group, applied));
         Ok(ChangeReply::AccountAdded {
             account,
             group,
@@ -58,15 +58,15 @@ impl AddAccount {
         })
     }
 
-    fn record(&self, group: GroupId, at: &AppliedAt) -> Account {
+    fn new_record(&self, group: GroupId, applied: &AppliedAt) -> Account {
         Account {
             group,
             state: AccountState::Creating,
             addresses: vec![self.address.clone()],
             quota_bytes: self.quota_bytes,
             credentials: self.credentials.clone(),
-            credential_version: at.index.0,
-            created_ms: at.log_time_ms,
+            credential_version: applied.index.0,
+            created_ms: applied.log_time_ms,
             app_passwords: Vec::new(),
         }
     }
@@ -76,21 +76,23 @@ impl AddAccount {
         let Some(id) = rows::owner(rows, &self.address)? else {
             return Ok(None);
         };
-        let ours =
+        let is_unfinished =
             |account: &Account| account.state == AccountState::Creating && account.primary() == Some(&self.address);
-        Ok(rows::account(rows, id)?.filter(ours).map(|account| (id, account)))
+        Ok(rows::account(rows, id)?
+            .filter(is_unfinished)
+            .map(|account| (id, account)))
     }
 
     /// Resumes an interrupted creation. The account is still unused, so the latest password and quota win.
-    fn resume(&self, txn: &mut StateTxn<'_>, at: &AppliedAt, account: AccountId, record: Account) -> ChangeReply {
+    fn resume(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt, account: AccountId, record: Account) -> ChangeReply {
         let group = record.group;
-        let renewed = Account {
+        let updated = Account {
             quota_bytes: self.quota_bytes,
             credentials: self.credentials.clone(),
-            credential_version: at.index.0,
+            credential_version: applied.index.0,
             ..record
         };
-        rows::write(txn, key::account(account), &renewed);
+        rows::write(txn, key::account(account), &updated);
         ChangeReply::AccountAdded {
             account,
             group,
@@ -101,7 +103,7 @@ impl AddAccount {
 
 /// The open mail group with the fewest accounts. The lowest id breaks ties.
 fn least_populated_group(rows: &dyn Rows) -> Result<(GroupId, Group), CommandError> {
-    let groups = rows::list::<Group>(rows, &KeyRange::prefix(key::GROUPS), FOUND_ROWS_MAX)?;
+    let groups = rows::list::<Group>(rows, &KeyRange::prefix(key::GROUPS), BOOTSTRAP_ROWS_MAX)?;
     let numbered = groups
         .into_iter()
         .filter_map(|(row, group)| Some((GroupId(key::last_u32(&row)?), group)));
@@ -129,17 +131,19 @@ mod tests {
     #[test]
     fn new_account_goes_to_the_group_with_fewest_accounts() {
         let mut replica = Replica::with_domain("a.org");
-        let groups: Vec<_> = (0..4).map(|n| replica.added(add(&format!("u{n}@a.org"))).1).collect();
+        let groups: Vec<_> = (0..4)
+            .map(|n| replica.apply_add_account(add(&format!("u{n}@a.org"))).1)
+            .collect();
         assert_eq!(groups, [1, 2, 1, 2].map(GroupId));
         replica.apply_ok(RemoveAccount { account: AccountId(1) });
-        assert_eq!(replica.added(add("u9@a.org")).1, GroupId(1));
+        assert_eq!(replica.apply_add_account(add("u9@a.org")).1, GroupId(1));
     }
 
     #[test]
     fn interrupted_creation_resumes_with_same_id_and_latest_password() {
         let mut replica = Replica::with_domain("a.org");
-        let (account, group) = replica.added(add("ann@a.org"));
-        let again = AddAccount {
+        let (account, group) = replica.apply_add_account(add("ann@a.org"));
+        let retry = AddAccount {
             credentials: vec![credential("second")],
             quota_bytes: Some(7),
             ..add("ann@a.org")
@@ -149,7 +153,7 @@ mod tests {
             group,
             resumed: true,
         };
-        assert_eq!(replica.apply(again), resumed);
+        assert_eq!(replica.apply(retry), resumed);
         let record = replica.account(account);
         assert_eq!(
             (record.quota_bytes, &record.credentials[0]),
@@ -165,16 +169,16 @@ mod tests {
     #[test]
     fn account_ids_are_never_reused() {
         let mut replica = Replica::with_domain("a.org");
-        let first = replica.add("ann@a.org");
+        let first = replica.add_account("ann@a.org");
         replica.apply_ok(RemoveAccount { account: first });
-        assert_eq!(replica.add("ann@a.org"), AccountId(first.0 + 1));
+        assert_eq!(replica.add_account("ann@a.org"), AccountId(first.0 + 1));
     }
 
     #[test]
     fn foreign_or_used_address_is_rejected() {
         let mut replica = Replica::with_domain("a.org");
-        replica.active("ann@a.org");
-        replica.alias("all@a.org", &["ann@a.org"]);
+        replica.add_active_account("ann@a.org");
+        replica.add_alias("all@a.org", &["ann@a.org"]);
         assert!(matches!(
             replica.apply_rejected(add("ann@b.org")),
             Rejection::NoSuchDomain { .. }
@@ -192,31 +196,34 @@ mod tests {
     #[test]
     fn credential_limits_are_enforced() {
         let mut replica = Replica::with_domain("a.org");
-        let with = |credentials| AddAccount {
+        let add_with_credentials = |credentials| AddAccount {
             credentials,
             ..add("ann@a.org")
         };
-        let many = vec![credential("x"); CREDENTIALS_MAX + 1];
-        assert!(matches!(replica.apply_rejected(with(many)), Rejection::TooMany { .. }));
-        let long = vec![credential(&"x".repeat(CREDENTIAL_BYTES_MAX + 1))];
+        let too_many = vec![credential("x"); CREDENTIALS_MAX + 1];
         assert!(matches!(
-            replica.apply_rejected(with(long)),
+            replica.apply_rejected(add_with_credentials(too_many)),
+            Rejection::TooMany { .. }
+        ));
+        let too_long = vec![credential(&"x".repeat(CREDENTIAL_BYTES_MAX + 1))];
+        assert!(matches!(
+            replica.apply_rejected(add_with_credentials(too_long)),
             Rejection::BadCredential { .. }
         ));
         assert!(matches!(
-            replica.apply_rejected(with(vec![credential("")])),
+            replica.apply_rejected(add_with_credentials(vec![credential("")])),
             Rejection::BadCredential { .. }
         ));
     }
 
     #[test]
     fn adding_an_account_requires_a_mail_group() {
-        let mut found = bootstrap_command();
-        found.groups = vec![GroupId::SYSTEM];
-        found.replicas.retain(|replica| replica.group == GroupId::SYSTEM);
+        let mut bootstrap = bootstrap_command();
+        bootstrap.groups = vec![GroupId::SYSTEM];
+        bootstrap.replicas.retain(|replica| replica.group == GroupId::SYSTEM);
         let mut replica = Replica::new();
-        replica.apply_ok(found);
-        replica.domain("a.org");
+        replica.apply_ok(bootstrap);
+        replica.add_domain("a.org");
         assert_eq!(replica.apply_rejected(add("ann@a.org")), Rejection::NoMailGroup);
     }
 }

@@ -49,7 +49,7 @@ mod tests {
     #[test]
     fn added_address_resolves_and_primary_address_is_unchanged() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
+        let ann = replica.add_active_account("ann@a.org");
         replica.add_address(ann, "ann.b@a.org");
         replica.add_address(ann, "ann.b@a.org");
         assert_eq!(replica.accounts_of("ann.b@a.org"), [ann]);
@@ -60,22 +60,22 @@ mod tests {
     #[test]
     fn address_of_another_account_is_rejected() {
         let mut replica = Replica::with_domain("a.org");
-        replica.active("ann@a.org");
-        let account = replica.active("bob@a.org");
+        replica.add_active_account("ann@a.org");
+        let account = replica.add_active_account("bob@a.org");
         let address = address("ann@a.org");
-        let refused = replica.apply_rejected(AddAddress { account, address });
-        assert!(matches!(refused, Rejection::AddressTaken { .. }));
+        let rejection = replica.apply_rejected(AddAddress { account, address });
+        assert!(matches!(rejection, Rejection::AddressTaken { .. }));
     }
 
     #[test]
     fn addresses_per_account_are_limited() {
         let mut replica = Replica::with_domain("a.org");
-        let account = replica.active("ann@a.org");
+        let account = replica.add_active_account("ann@a.org");
         for n in 1..ACCOUNT_ADDRESSES_MAX {
             replica.add_address(account, &format!("ann{n}@a.org"));
         }
         let address = address("ann.last@a.org");
-        let refused = replica.apply_rejected(AddAddress { account, address });
-        assert!(matches!(refused, Rejection::TooMany { .. }));
+        let rejection = replica.apply_rejected(AddAddress { account, address });
+        assert!(matches!(rejection, Rejection::TooMany { .. }));
     }
 }

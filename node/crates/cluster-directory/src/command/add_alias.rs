@@ -30,30 +30,30 @@ impl AddAlias {
         self.targets.iter().any(|target| matches!(target, Target::Remote(_)))
     }
 
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         if self.has_remote_target() {
-            ensure_mail_out_level(at)?;
+            ensure_mail_out_level(applied)?;
         }
         require_cluster(txn)?;
         ensure_own_domain(txn, self.address.domain())?;
         if self.targets.is_empty() {
             return Err(Rejection::NoTargets.into());
         }
-        let before = match rows::alias(txn, &self.address)? {
+        let old_targets = match rows::alias(txn, &self.address)? {
             Some(alias) => alias.targets,
             None => {
                 ensure_address_unused(txn, &self.address)?;
                 Vec::new()
             }
         };
-        let mut targets = before.clone();
+        let mut targets = old_targets.clone();
         for target in &self.targets {
             self.resolve_target(txn, target)?.add_to(&mut targets);
             if targets.len() > ALIAS_TARGETS_MAX {
                 return Err(Rejection::too_many("targets of an alias", ALIAS_TARGETS_MAX).into());
             }
         }
-        references::replace_references(txn, &Referrer::Alias(&self.address), &before, &targets);
+        references::replace_references(txn, &Referrer::Alias(&self.address), &old_targets, &targets);
         rows::write(txn, key::alias(&self.address), &Alias { targets });
         Ok(ChangeReply::Done)
     }
@@ -61,9 +61,10 @@ impl AddAlias {
     /// Returns the target in its stored form, if it exists and does not form a loop.
     fn resolve_target(&self, txn: &StateTxn<'_>, target: &Target) -> Result<Target, CommandError> {
         let (address, what) = (self.address.clone(), target.clone());
-        if let Target::Address(named) = target {
-            let itself = rows::canonical(txn, named)?.is_some_and(|(named, _)| named == self.address);
-            if itself {
+        if let Target::Address(target_address) = target {
+            let is_self_reference =
+                rows::canonical(txn, target_address)?.is_some_and(|(target_address, _)| target_address == self.address);
+            if is_self_reference {
                 return Err(Rejection::Loop { address, target: what }.into());
             }
         }
@@ -95,8 +96,8 @@ mod tests {
     #[test]
     fn alias_expands_to_each_account_once() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
-        let bob = replica.active("bob@a.org");
+        let ann = replica.add_active_account("ann@a.org");
+        let bob = replica.add_active_account("bob@a.org");
         replica.add_address(ann, "ann.b@a.org");
         replica.apply_ok(add("team@a.org", &["ann@a.org", "ann.b@a.org"]));
         replica.apply_ok(add("team@a.org", &["bob@a.org", "ann@a.org"]));
@@ -108,7 +109,7 @@ mod tests {
     #[test]
     fn account_target_is_stored_by_id() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
+        let ann = replica.add_active_account("ann@a.org");
         replica.apply_ok(AddAlias {
             address: address("head@a.org"),
             targets: vec![Target::Account(ann)],
@@ -119,10 +120,10 @@ mod tests {
     #[test]
     fn target_in_a_domain_alias_is_stored_in_canonical_form() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
+        let ann = replica.add_active_account("ann@a.org");
         replica.apply_ok(AddDomainAlias {
             alias: domain("a.net"),
-            of: domain("a.org"),
+            target_domain: domain("a.org"),
         });
         replica.apply_ok(add("x@a.org", &["ann@a.net"]));
         assert_eq!(replica.aliases()[0].1, address_targets(&["ann@a.org"]));
@@ -132,7 +133,7 @@ mod tests {
     #[test]
     fn alias_loops_of_any_length_are_rejected() {
         let mut replica = Replica::with_domain("a.org");
-        replica.active("ann@a.org");
+        replica.add_active_account("ann@a.org");
         assert!(matches!(
             replica.apply_rejected(add("x@a.org", &["x@a.org"])),
             Rejection::Loop { .. }
@@ -149,7 +150,7 @@ mod tests {
     #[test]
     fn alias_chain_depth_is_limited() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
+        let ann = replica.add_active_account("ann@a.org");
         replica.apply_ok(add("a0@a.org", &["ann@a.org"]));
         for n in 1..EXPANSION_DEPTH_MAX {
             replica.apply_ok(add(&format!("a{n}@a.org"), &[&format!("a{}@a.org", n - 1)]));
@@ -173,16 +174,16 @@ mod tests {
         }
         let targets = vec![Target::Account(AccountId(5))];
         let address = address("x@a.org");
-        let refused = replica.apply_rejected(AddAlias { address, targets });
-        assert!(matches!(refused, Rejection::NoSuchTarget { .. }));
+        let rejection = replica.apply_rejected(AddAlias { address, targets });
+        assert!(matches!(rejection, Rejection::NoSuchTarget { .. }));
         assert_eq!(replica.apply_rejected(add("x@a.org", &[])), Rejection::NoTargets);
     }
 
     #[test]
     fn account_address_cannot_become_an_alias() {
         let mut replica = Replica::with_domain("a.org");
-        replica.active("ann@a.org");
-        replica.active("bob@a.org");
+        replica.add_active_account("ann@a.org");
+        replica.add_active_account("bob@a.org");
         assert!(matches!(
             replica.apply_rejected(add("ann@a.org", &["bob@a.org"])),
             Rejection::AddressTaken { .. }

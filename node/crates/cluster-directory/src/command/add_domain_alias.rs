@@ -18,21 +18,21 @@ pub struct AddDomainAlias {
     pub alias: Domain,
     /// The domain that holds the addresses.
     #[n(1)]
-    pub of: Domain,
+    pub target_domain: Domain,
 }
 
 impl AddDomainAlias {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
         require_cluster(txn)?;
-        ensure_own_domain(txn, &self.of)?;
+        ensure_own_domain(txn, &self.target_domain)?;
         if rows::domain(txn, &self.alias)?.is_some() {
             let domain = self.alias.clone();
             return Err(Rejection::DomainExists { domain }.into());
         }
-        let kind = DomainKind::AliasOf(self.of.clone());
+        let kind = DomainKind::AliasOf(self.target_domain.clone());
         rows::write(txn, key::domain(&self.alias), &DomainRecord { kind });
         // The reverse index needs only its key.
-        txn.put(key::domain_alias(&self.of, &self.alias), &[1u8][..]);
+        txn.put(key::domain_alias(&self.target_domain, &self.alias), &[1u8][..]);
         Ok(ChangeReply::Done)
     }
 }
@@ -42,17 +42,17 @@ mod tests {
     use super::*;
     use crate::testing::{Replica, address, domain};
 
-    fn add(alias: &str, of: &str) -> AddDomainAlias {
+    fn add(alias: &str, target: &str) -> AddDomainAlias {
         AddDomainAlias {
             alias: domain(alias),
-            of: domain(of),
+            target_domain: domain(target),
         }
     }
 
     #[test]
     fn addresses_resolve_through_a_domain_alias() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
+        let ann = replica.add_active_account("ann@a.org");
         replica.apply_ok(add("a.net", "a.org"));
         assert_eq!(replica.accounts_of("ann@a.net"), [ann]);
         assert_eq!(replica.recipients("ann+x@a.net")[0].address, address("ann@a.org"));

@@ -1,13 +1,13 @@
 //! AddAnnouncement and WithdrawAnnouncement: an administrator changes the announcements on the service page.
 //!
-//! Invariant: the announcements row exists only from [`Level::ONE_NAME`] on.
+//! Invariant: the announcements row exists only from [`Level::SERVICE_ADDRESSES`] on.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
 use super::{ChangeReply, require_cluster};
-use crate::limits::{ANNOUNCEMENT_BYTES_MAX, ANNOUNCEMENTS_KEPT};
+use crate::limits::{ANNOUNCEMENT_BYTES_MAX, ANNOUNCEMENTS_MAX};
 use crate::record::{Announcement, Announcements};
 use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
@@ -29,36 +29,45 @@ pub struct WithdrawAnnouncement {
 }
 
 impl AddAnnouncement {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let mut all = load_announcements(txn, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut announcements = load_announcements(txn, applied)?;
         if self.text.len() > ANNOUNCEMENT_BYTES_MAX {
             return Err(Rejection::too_many("octets of an announcement", ANNOUNCEMENT_BYTES_MAX).into());
         }
-        all.last += 1;
-        all.list.push(Announcement {
-            number: all.last,
-            time_ms: at.log_time_ms,
+        announcements.last_number += 1;
+        announcements.list.push(Announcement {
+            number: announcements.last_number,
+            time_ms: applied.log_time_ms,
             text: self.text.clone(),
         });
-        all.list.drain(..all.list.len().saturating_sub(ANNOUNCEMENTS_KEPT));
-        rows::write(txn, key::ANNOUNCEMENTS.to_vec(), &all);
-        Ok(ChangeReply::AnnouncementAdded { number: all.last })
+        announcements
+            .list
+            .drain(..announcements.list.len().saturating_sub(ANNOUNCEMENTS_MAX));
+        rows::write(txn, key::ANNOUNCEMENTS.to_vec(), &announcements);
+        Ok(ChangeReply::AnnouncementAdded {
+            number: announcements.last_number,
+        })
     }
 }
 
 impl WithdrawAnnouncement {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let (mut all, number) = (load_announcements(txn, at)?, self.number);
-        let found = all.list.iter().position(|one| one.number == number);
-        all.list.remove(found.ok_or(Rejection::NoSuchAnnouncement { number })?);
-        rows::write(txn, key::ANNOUNCEMENTS.to_vec(), &all);
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let (mut announcements, number) = (load_announcements(txn, applied)?, self.number);
+        let position = announcements
+            .list
+            .iter()
+            .position(|announcement| announcement.number == number);
+        announcements
+            .list
+            .remove(position.ok_or(Rejection::NoSuchAnnouncement { number })?);
+        rows::write(txn, key::ANNOUNCEMENTS.to_vec(), &announcements);
         Ok(ChangeReply::Done)
     }
 }
 
-fn load_announcements(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Announcements, CommandError> {
-    if at.level < Level::ONE_NAME {
-        let reason = format!("it needs level {}", Level::ONE_NAME);
+fn load_announcements(txn: &StateTxn<'_>, applied: &AppliedAt) -> Result<Announcements, CommandError> {
+    if applied.level < Level::SERVICE_ADDRESSES {
+        let reason = format!("it needs level {}", Level::SERVICE_ADDRESSES);
         return Err(Rejection::Unreadable { reason }.into());
     }
     require_cluster(txn)?;

@@ -5,7 +5,7 @@ use replication::StateTxn;
 
 use super::{ChangeReply, require_cluster};
 use crate::key;
-use crate::limits::{EVENTS_AT_ONCE_MAX, EVENTS_KEPT, EVENTS_LOOKED_BACK};
+use crate::limits::{EVENT_DEDUP_WINDOW, EVENTS_BATCH_MAX, JOURNAL_EVENTS_MAX};
 use crate::record::{self, Event};
 use crate::rejection::{CommandError, Rejection};
 use crate::rows;
@@ -36,11 +36,11 @@ impl AppendEvents {
 
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
         require_cluster(txn)?;
-        if self.events.len() > EVENTS_AT_ONCE_MAX {
-            return Err(Rejection::too_many("events at once", EVENTS_AT_ONCE_MAX).into());
+        if self.events.len() > EVENTS_BATCH_MAX {
+            return Err(Rejection::too_many("events at once", EVENTS_BATCH_MAX).into());
         }
         let mut last = rows::last_event(txn)?;
-        let recent = rows::events_after(txn, last.saturating_sub(EVENTS_LOOKED_BACK))?;
+        let recent = rows::events_after(txn, last.saturating_sub(EVENT_DEDUP_WINDOW))?;
         for event in &self.events {
             let event = event.clone().truncated();
             if recent.contains(&event) {
@@ -48,7 +48,7 @@ impl AppendEvents {
             }
             last += 1;
             rows::write(txn, key::event(last), &event);
-            if let Some(oldest) = last.checked_sub(EVENTS_KEPT) {
+            if let Some(oldest) = last.checked_sub(JOURNAL_EVENTS_MAX) {
                 txn.delete(key::event(oldest));
             }
         }
@@ -75,25 +75,25 @@ mod tests {
         }
     }
 
-    fn note(replica: &mut Replica, times: impl IntoIterator<Item = u64>) {
+    fn append_events(replica: &mut Replica, times: impl IntoIterator<Item = u64>) {
         let events = times.into_iter().map(event).collect();
         replica.apply_ok(AppendEvents { events });
     }
 
     /// Number and time of each event of a page, and whether there are more.
     fn page(replica: &Replica, after: Option<u64>, limit: u32) -> (Vec<(u64, u64)>, bool) {
-        let Reply::Events(page) = replica.ask(&Request::Events { after, limit }) else {
+        let Reply::Events(page) = replica.query(&Request::Events { after, limit }) else {
             panic!("other")
         };
         let numbers = page.rows.iter().map(|row| (row.number, row.event.time_ms));
-        (numbers.collect(), page.more)
+        (numbers.collect(), page.has_more)
     }
 
     #[test]
     fn events_are_numbered_in_order_and_deduplicated() {
         let mut replica = Replica::bootstrapped();
-        note(&mut replica, [10, 20]);
-        note(&mut replica, [10, 20, 30]);
+        append_events(&mut replica, [10, 20]);
+        append_events(&mut replica, [10, 20, 30]);
         assert_eq!(page(&replica, Some(0), 2), (vec![(1, 10), (2, 20)], true));
         assert_eq!(page(&replica, Some(2), 2), (vec![(3, 30)], false));
         // Without a cursor, the page has the newest events.
@@ -104,12 +104,15 @@ mod tests {
     #[test]
     fn oldest_events_are_dropped_above_the_limit() {
         let mut replica = Replica::bootstrapped();
-        let all: Vec<u64> = (1..=EVENTS_KEPT + 3).collect();
-        for some in all.chunks(EVENTS_AT_ONCE_MAX) {
-            note(&mut replica, some.iter().copied());
+        let times: Vec<u64> = (1..=JOURNAL_EVENTS_MAX + 3).collect();
+        for batch in times.chunks(EVENTS_BATCH_MAX) {
+            append_events(&mut replica, batch.iter().copied());
         }
         assert_eq!(page(&replica, Some(0), 1), (vec![(4, 4)], true));
-        assert_eq!(page(&replica, None, 1).0, vec![(EVENTS_KEPT + 3, EVENTS_KEPT + 3)]);
+        assert_eq!(
+            page(&replica, None, 1).0,
+            vec![(JOURNAL_EVENTS_MAX + 3, JOURNAL_EVENTS_MAX + 3)]
+        );
     }
 
     #[test]
@@ -122,7 +125,7 @@ mod tests {
             ..event(1)
         };
         replica.apply_ok(AppendEvents { events: vec![event] });
-        let Reply::Events(page) = replica.ask(&Request::Events { after: None, limit: 1 }) else {
+        let Reply::Events(page) = replica.query(&Request::Events { after: None, limit: 1 }) else {
             panic!("other")
         };
         let event = &page.rows[0].event;

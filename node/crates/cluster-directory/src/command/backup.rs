@@ -9,7 +9,7 @@ use minicbor::{Decode, Encode};
 use replication::{AppliedAt, KeyRange, StateTxn};
 
 use super::ChangeReply;
-use crate::limits::{BACKUP_DAYS_MAX, BACKUP_ERROR_BYTES_MAX, BACKUP_LOG_EVERY_S_MAX, BACKUP_PLACE_BYTES_MAX};
+use crate::limits::{BACKUP_DAYS_MAX, BACKUP_DESTINATION_BYTES_MAX, BACKUP_ERROR_BYTES_MAX, BACKUP_LOG_INTERVAL_S_MAX};
 use crate::record::{
     Backup, BackupBase, BackupDestination, BackupError, BackupGap, GroupBackup, ReportEntries, RunningBase,
 };
@@ -21,10 +21,10 @@ use crate::{key, rows};
 pub struct SetBackupDestination {
     /// The current destination, as the sender read it.
     #[n(0)]
-    pub replaces: Option<BackupDestination>,
+    pub previous: Option<BackupDestination>,
     /// The new destination.
     #[n(1)]
-    pub place: BackupDestination,
+    pub destination: BackupDestination,
     /// Whether to also start a backup run.
     #[n(2)]
     pub begins_run: bool,
@@ -71,7 +71,7 @@ pub struct ResumeBackupLog {
     pub after: Option<LogPosition>,
     /// The state of which the sender now writes a base snapshot.
     #[n(3)]
-    pub at: LogPosition,
+    pub resume_position: LogPosition,
 }
 
 /// Reports one node's backup progress.
@@ -106,43 +106,47 @@ pub struct BackupProgress {
 }
 
 impl SetBackupDestination {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let mut backup = load_settings(txn, at)?;
-        if self.place.address.len() + self.place.wrapped.len() > BACKUP_PLACE_BYTES_MAX {
-            return Err(Rejection::too_many("octets of a backup destination with its credential", BACKUP_PLACE_BYTES_MAX).into());
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut backup = load_settings(txn, applied)?;
+        if self.destination.address.len() + self.destination.wrapped_secrets.len() > BACKUP_DESTINATION_BYTES_MAX {
+            return Err(Rejection::too_many(
+                "octets of a backup destination with its credential",
+                BACKUP_DESTINATION_BYTES_MAX,
+            )
+            .into());
         }
-        if backup.place != self.replaces {
+        if backup.destination != self.previous {
             return Err(Rejection::BackupChanged.into());
         }
         if self
-            .replaces
+            .previous
             .as_ref()
-            .is_none_or(|old| old.address != self.place.address)
+            .is_none_or(|old| old.address != self.destination.address)
         {
-            begin_epoch(txn, &mut backup, at)?;
+            begin_epoch(txn, &mut backup, applied)?;
         }
         if self.begins_run {
-            backup.run_ms = later_than(backup.run_ms, at);
+            backup.run_ms = next_timestamp(backup.run_ms, applied);
         }
-        backup.place = Some(self.place.clone());
+        backup.destination = Some(self.destination.clone());
         Ok(store(txn, &backup))
     }
 }
 
 impl StopBackup {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let mut backup = load_settings(txn, at)?;
-        backup.place.take().ok_or(Rejection::NoBackup)?;
-        begin_epoch(txn, &mut backup, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut backup = load_settings(txn, applied)?;
+        backup.destination.take().ok_or(Rejection::NoBackup)?;
+        begin_epoch(txn, &mut backup, applied)?;
         Ok(store(txn, &backup))
     }
 }
 
 impl ScheduleBackup {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let mut backup = load_settings(txn, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut backup = load_settings(txn, applied)?;
         let schedule = &mut backup.schedule;
-        let (minutes, days, seconds) = (0..=24 * 60 - 1, 1..=BACKUP_DAYS_MAX, 1..=BACKUP_LOG_EVERY_S_MAX);
+        let (minutes, days, seconds) = (0..=24 * 60 - 1, 1..=BACKUP_DAYS_MAX, 1..=BACKUP_LOG_INTERVAL_S_MAX);
         for (field, new, range, what) in [
             (
                 &mut schedule.at_minute,
@@ -169,35 +173,36 @@ impl ScheduleBackup {
 }
 
 impl BeginBackupRun {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let mut backup = load_settings(txn, at)?;
-        backup.place.as_ref().ok_or(Rejection::NoBackup)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut backup = load_settings(txn, applied)?;
+        backup.destination.as_ref().ok_or(Rejection::NoBackup)?;
         if self.after_ms.is_some_and(|after_ms| after_ms != backup.run_ms) {
             return Err(Rejection::BackupChanged.into());
         }
-        backup.run_ms = later_than(backup.run_ms, at);
+        backup.run_ms = next_timestamp(backup.run_ms, applied);
         Ok(store(txn, &backup))
     }
 }
 
 impl ResumeBackupLog {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        ensure_epoch(txn, at, self.epoch_ms)?;
-        let row = group_row(txn, self.group)?.filter(|row| row.archived <= self.after && self.after < Some(self.at));
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        ensure_epoch(txn, applied, self.epoch_ms)?;
+        let row = group_row(txn, self.group)?
+            .filter(|row| row.archived <= self.after && self.after < Some(self.resume_position));
         let mut row = row.ok_or(Rejection::BackupChanged)?;
         if let Some(after) = self.after.filter(|_| !row.has_open_gap()) {
             let (after_ms, until_ms) = (after.time_ms, None);
             row.gap = Some(BackupGap { after_ms, until_ms });
         }
-        (row.archived, row.needs_base) = (Some(self.at), Some(self.at.entry));
+        (row.archived, row.needs_base) = (Some(self.resume_position), Some(self.resume_position.entry));
         rows::write(txn, key::group_backup(self.group), &row);
         Ok(ChangeReply::Done)
     }
 }
 
 impl ReportBackup {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        ensure_epoch(txn, at, self.epoch_ms)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        ensure_epoch(txn, applied, self.epoch_ms)?;
         let node = self.node;
         for (group, progress) in &self.groups {
             let Some(mut row) = group_row(txn, *group)? else {
@@ -207,9 +212,9 @@ impl ReportBackup {
             let running = progress.running_bytes.map(|added_bytes| RunningBase {
                 node,
                 added_bytes,
-                reported_ms: at.log_time_ms,
+                reported_ms: applied.log_time_ms,
             });
-            row.running = running.or(row.running.filter(|old| old.node != node));
+            row.running_base = running.or(row.running_base.filter(|old| old.node != node));
             let error = progress.error.as_ref().map(|(run_ms, text)| BackupError {
                 node,
                 run_ms: *run_ms,
@@ -218,25 +223,29 @@ impl ReportBackup {
             row.error = error.or(row.error.filter(|old| old.node != node));
             rows::write(txn, key::group_backup(*group), &row);
         }
-        let before: Option<ReportEntries> = rows::read(txn, key::BACKUP_REPORTS)?;
-        let before = before.filter(|before| LogIndex(before.last.0 + 1) == at.index);
-        let (first, last) = (before.map_or(at.index, |before| before.first), at.index);
+        let previous_reports: Option<ReportEntries> = rows::read(txn, key::BACKUP_REPORTS)?;
+        let previous_reports =
+            previous_reports.filter(|previous_reports| LogIndex(previous_reports.last.0 + 1) == applied.index);
+        let (first, last) = (
+            previous_reports.map_or(applied.index, |previous_reports| previous_reports.first),
+            applied.index,
+        );
         rows::write(txn, key::BACKUP_REPORTS.to_vec(), &ReportEntries { first, last });
         Ok(ChangeReply::Done)
     }
 }
 
-fn load_settings(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Backup, CommandError> {
-    if at.level < Level::BACKUP {
+fn load_settings(txn: &StateTxn<'_>, applied: &AppliedAt) -> Result<Backup, CommandError> {
+    if applied.level < Level::BACKUP {
         let reason = format!("it needs level {}", Level::BACKUP);
         return Err(Rejection::Unreadable { reason }.into());
     }
     Ok(rows::read(txn, key::BACKUP)?.unwrap_or_default())
 }
 
-fn ensure_epoch(txn: &StateTxn<'_>, at: &AppliedAt, epoch_ms: u64) -> Result<(), CommandError> {
-    let backup = load_settings(txn, at)?;
-    match backup.place.is_some() && backup.epoch_ms == epoch_ms {
+fn ensure_epoch(txn: &StateTxn<'_>, applied: &AppliedAt, epoch_ms: u64) -> Result<(), CommandError> {
+    let backup = load_settings(txn, applied)?;
+    match backup.destination.is_some() && backup.epoch_ms == epoch_ms {
         true => Ok(()),
         false => Err(Rejection::BackupChanged.into()),
     }
@@ -248,16 +257,16 @@ fn group_row(txn: &StateTxn<'_>, group: GroupId) -> Result<Option<GroupBackup>, 
     Ok(rows::group(txn, group)?.map(|_| row.unwrap_or_default()))
 }
 
-fn begin_epoch(txn: &mut StateTxn<'_>, backup: &mut Backup, at: &AppliedAt) -> Result<(), CommandError> {
+fn begin_epoch(txn: &mut StateTxn<'_>, backup: &mut Backup, applied: &AppliedAt) -> Result<(), CommandError> {
     for (row, _) in rows::list::<GroupBackup>(txn, &KeyRange::prefix(key::GROUP_BACKUPS), usize::MAX)? {
         txn.delete(row);
     }
-    backup.epoch_ms = later_than(backup.epoch_ms, at);
+    backup.epoch_ms = next_timestamp(backup.epoch_ms, applied);
     Ok(())
 }
 
-fn later_than(before_ms: u64, at: &AppliedAt) -> u64 {
-    at.log_time_ms.max(before_ms.saturating_add(1))
+fn next_timestamp(before_ms: u64, applied: &AppliedAt) -> u64 {
+    applied.log_time_ms.max(before_ms.saturating_add(1))
 }
 
 fn store(txn: &mut StateTxn<'_>, backup: &Backup) -> ChangeReply {
@@ -283,7 +292,7 @@ mod tests {
         state(replica).groups[&GROUP].clone()
     }
 
-    fn at(index: u64) -> LogPosition {
+    fn position(index: u64) -> LogPosition {
         let entry = EntryId {
             index: LogIndex(index),
             ..EntryId::default()
@@ -294,36 +303,39 @@ mod tests {
     fn set(replica: &Replica, address: &str, wrapped: u8) -> SetBackupDestination {
         let (address, wrapped) = (address.to_owned(), vec![wrapped]);
         SetBackupDestination {
-            replaces: state(replica).backup.place,
-            place: BackupDestination { address, wrapped },
+            previous: state(replica).backup.destination,
+            destination: BackupDestination {
+                address,
+                wrapped_secrets: wrapped,
+            },
             begins_run: true,
         }
     }
 
-    fn with_place() -> Replica {
+    fn replica_with_destination() -> Replica {
         let mut replica = Replica::bootstrapped().at_level(Level::BACKUP);
         replica.apply_ok(set(&replica, "/a", 1));
         replica
     }
 
-    fn report(replica: &Replica, node: u8, news: BackupProgress) -> ReportBackup {
+    fn report(replica: &Replica, node: u8, progress: BackupProgress) -> ReportBackup {
         ReportBackup {
             epoch_ms: state(replica).backup.epoch_ms,
             node: NodeId([node; 16]),
-            groups: vec![(GROUP, news)],
+            groups: vec![(GROUP, progress)],
         }
     }
 
     fn files(archived: u64, base: Option<u64>) -> BackupProgress {
         let base = base.map(|index| BackupBase {
-            position: at(index),
+            position: position(index),
             level: Level::BACKUP,
             run_ms: 0,
             began_ms: 0,
             added_bytes: 0,
         });
         BackupProgress {
-            archived: Some(at(archived)),
+            archived: Some(position(archived)),
             base,
             ..BackupProgress::default()
         }
@@ -333,20 +345,23 @@ mod tests {
         ResumeBackupLog {
             epoch_ms: state(replica).backup.epoch_ms,
             group: GROUP,
-            after: after.map(at),
-            at: at(index),
+            after: after.map(position),
+            resume_position: position(index),
         }
     }
 
     #[test]
     fn new_credential_keeps_progress_and_new_destination_rejects_old_reports() {
-        let mut replica = with_place();
+        let mut replica = replica_with_destination();
         let (late, stale) = (report(&replica, 1, files(9, Some(9))), set(&replica, "/c", 1));
         replica.apply_ok(late.clone());
         replica.apply_ok(report(&replica, 2, files(5, Some(5))));
         replica.apply_ok(set(&replica, "/a", 2));
-        let kept = row(&replica);
-        assert_eq!((kept.archived, kept.base.unwrap().position), (Some(at(9)), at(9)));
+        let original_row = row(&replica);
+        assert_eq!(
+            (original_row.archived, original_row.base.unwrap().position),
+            (Some(position(9)), position(9))
+        );
         assert_eq!(replica.apply_rejected(stale), Rejection::BackupChanged);
         replica.apply_ok(set(&replica, "/b", 2));
         assert_eq!(replica.apply_rejected(late), Rejection::BackupChanged);
@@ -360,7 +375,7 @@ mod tests {
 
     #[test]
     fn gap_stays_open_until_a_later_base_completes() {
-        let mut replica = with_place();
+        let mut replica = replica_with_destination();
         replica.apply_ok(resume(&replica, None, 10));
         assert_eq!(
             replica.apply_rejected(resume(&replica, None, 11)),
@@ -383,7 +398,7 @@ mod tests {
 
     #[test]
     fn node_clears_only_its_own_error_and_other_entries_end_a_report_run() {
-        let mut replica = with_place();
+        let mut replica = replica_with_destination();
         let failed = BackupProgress {
             error: Some((0, "é".repeat(BACKUP_ERROR_BYTES_MAX))),
             ..BackupProgress::default()
@@ -393,7 +408,7 @@ mod tests {
         assert_eq!(row(&replica).error.unwrap().text.len(), BACKUP_ERROR_BYTES_MAX);
         let ReportEntries { first, last } = state(&replica).reports;
         assert_eq!(first.0 + 1, last.0);
-        replica.domain("a.org");
+        replica.add_domain("a.org");
         replica.apply_ok(report(&replica, 1, BackupProgress::default()));
         assert_eq!(row(&replica).error, None);
         assert_eq!(state(&replica).reports.first.0, last.0 + 2);
@@ -401,9 +416,9 @@ mod tests {
 
     #[test]
     fn backup_commands_are_rejected_below_their_level() {
-        let refusal = Replica::bootstrapped()
+        let rejection = Replica::bootstrapped()
             .at_level(Level(9))
             .apply_rejected(ScheduleBackup::default());
-        assert!(matches!(refusal, Rejection::Unreadable { .. }));
+        assert!(matches!(rejection, Rejection::Unreadable { .. }));
     }
 }

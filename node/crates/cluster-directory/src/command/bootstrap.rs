@@ -9,7 +9,9 @@ use replication::{AppliedAt, StateTxn};
 
 use super::{ChangeReply, ensure_policy_text};
 use crate::key;
-use crate::limits::{FOUND_REPLICAS_MAX, FOUND_ROWS_MAX, NAME_BYTES_MAX, PROGRAM_BYTES_MAX, SEALED_KEY_BYTES_MAX};
+use crate::limits::{
+    BOOTSTRAP_REPLICAS_MAX, BOOTSTRAP_ROWS_MAX, NAME_BYTES_MAX, RELEASE_NAME_BYTES_MAX, SEALED_KEY_BYTES_MAX,
+};
 use crate::record::{AuthorityKey, Cluster, Group, Node, Policy, Replica, Shelf};
 use crate::rejection::{CommandError, Rejection};
 use crate::rows;
@@ -109,7 +111,7 @@ fn is_first(mark: &LevelMark) -> bool {
 }
 
 impl BootstrapCluster {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         if let Some(Cluster { id: cluster, .. }) = rows::cluster(txn)? {
             return if cluster == self.cluster {
                 Ok(ChangeReply::Done)
@@ -119,26 +121,26 @@ impl BootstrapCluster {
         }
         self.check().map_err(|reason| Rejection::InvalidBootstrap { reason })?;
         ensure_policy_text(&self.initial_policy().time_zone.unwrap_or_default())?;
-        self.write(txn, at);
+        self.write(txn, applied);
         Ok(ChangeReply::Done)
     }
 
     fn initial_policy(&self) -> Policy {
         let applies = self.level.level >= Level::ACCOUNT_RULES;
-        let first = self.policy.clone().filter(|_| applies).unwrap_or_default();
+        let initial = self.policy.clone().filter(|_| applies).unwrap_or_default();
         Policy {
-            default_quota_bytes: first.default_quota_bytes,
-            time_zone: first.time_zone,
-            refuses_foreign_from: first.refuses_foreign_from,
+            default_quota_bytes: initial.default_quota_bytes,
+            time_zone: initial.time_zone,
+            refuses_foreign_from: initial.refuses_foreign_from,
             ..Policy::default()
         }
     }
 
     pub(super) fn check(&self) -> Result<(), String> {
         let counts = [self.nodes.len(), self.shelves.len(), self.groups.len()];
-        if counts.iter().any(|count| *count > FOUND_ROWS_MAX) || self.replicas.len() > FOUND_REPLICAS_MAX {
+        if counts.iter().any(|count| *count > BOOTSTRAP_ROWS_MAX) || self.replicas.len() > BOOTSTRAP_REPLICAS_MAX {
             return Err(format!(
-                "at most {FOUND_ROWS_MAX} nodes, shelves and groups each, and {FOUND_REPLICAS_MAX} replicas"
+                "at most {BOOTSTRAP_ROWS_MAX} nodes, shelves and groups each, and {BOOTSTRAP_REPLICAS_MAX} replicas"
             ));
         }
         let key_bytes = self.sealed_authority_key.as_ref().map_or(0, String::len);
@@ -147,19 +149,19 @@ impl BootstrapCluster {
                 "the sealed key of the CA has {key_bytes} octets, more than {SEALED_KEY_BYTES_MAX}"
             ));
         }
-        if self.level.program.len() > PROGRAM_BYTES_MAX {
+        if self.level.release.len() > RELEASE_NAME_BYTES_MAX {
             return Err(format!(
-                "the name of a release has more than {PROGRAM_BYTES_MAX} octets"
+                "the name of a release has more than {RELEASE_NAME_BYTES_MAX} octets"
             ));
         }
-        let nodes = distinct("node", self.nodes.iter().map(|node| node.id))?;
-        let shelves = distinct("shelf", self.shelves.iter().map(|shelf| shelf.id))?;
-        let groups = distinct("group", self.groups.iter().copied())?;
-        distinct("replica", self.replicas.iter().map(|replica| replica.id))?;
-        distinct("node name", self.nodes.iter().map(|node| node.name.as_str()))?;
-        let places = self.replicas.iter().map(|replica| (replica.group, replica.shelf));
-        let places: BTreeSet<_> = places.collect();
-        if places.len() < self.replicas.len() {
+        let nodes = ensure_distinct("node", self.nodes.iter().map(|node| node.id))?;
+        let shelves = ensure_distinct("shelf", self.shelves.iter().map(|shelf| shelf.id))?;
+        let groups = ensure_distinct("group", self.groups.iter().copied())?;
+        ensure_distinct("replica", self.replicas.iter().map(|replica| replica.id))?;
+        ensure_distinct("node name", self.nodes.iter().map(|node| node.name.as_str()))?;
+        let placements = self.replicas.iter().map(|replica| (replica.group, replica.shelf));
+        let placements: BTreeSet<_> = placements.collect();
+        if placements.len() < self.replicas.len() {
             return Err("a group has two replicas on one shelf".to_owned());
         }
         let names = self.nodes.iter().map(|node| &node.name);
@@ -179,8 +181,8 @@ impl BootstrapCluster {
                 replica.id
             ));
         }
-        let placed: BTreeSet<_> = self.replicas.iter().map(|replica| replica.group).collect();
-        if let Some(group) = groups.iter().find(|group| !placed.contains(group)) {
+        let groups_with_replicas: BTreeSet<_> = self.replicas.iter().map(|replica| replica.group).collect();
+        if let Some(group) = groups.iter().find(|group| !groups_with_replicas.contains(group)) {
             return Err(format!("group {group} has no replica"));
         }
         if !groups.contains(&GroupId::SYSTEM) {
@@ -199,7 +201,7 @@ impl BootstrapCluster {
         ReplicaId(last.saturating_add(1))
     }
 
-    fn write(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) {
+    fn write(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) {
         let last_group = self.groups.iter().map(|group| group.0).max().unwrap_or(0);
         let cluster = Cluster {
             id: self.cluster,
@@ -207,10 +209,10 @@ impl BootstrapCluster {
             next_account: AccountId(1),
             next_group: GroupId(last_group.saturating_add(1)),
             next_replica: self.next_replica(),
-            bootstrapped_ms: at.log_time_ms,
+            bootstrapped_ms: applied.log_time_ms,
             recovered_ms: None,
             level: self.level.level,
-            program: self.level.program.clone(),
+            release: self.level.release.clone(),
         };
         rows::write(txn, key::CLUSTER.to_vec(), &cluster);
         rows::write(txn, key::POLICY.to_vec(), &self.initial_policy());
@@ -261,14 +263,14 @@ impl BootstrapCluster {
     }
 }
 
-fn distinct<T: Ord>(what: &str, ids: impl Iterator<Item = T>) -> Result<BTreeSet<T>, String> {
-    let mut seen = BTreeSet::new();
+fn ensure_distinct<T: Ord>(what: &str, ids: impl Iterator<Item = T>) -> Result<BTreeSet<T>, String> {
+    let mut unique_ids = BTreeSet::new();
     for id in ids {
-        if !seen.insert(id) {
+        if !unique_ids.insert(id) {
             return Err(format!("a {what} appears twice"));
         }
     }
-    Ok(seen)
+    Ok(unique_ids)
 }
 
 #[cfg(test)]
@@ -297,16 +299,16 @@ mod tests {
     #[test]
     fn id_counters_start_above_all_initial_ids() {
         let mut replica = TestReplica::new();
-        let mut found = bootstrap_command();
-        found.groups.push(GroupId(40));
-        let shelf = found.shelves[0].id;
-        found.replicas.push(NewReplica {
+        let mut command = bootstrap_command();
+        command.groups.push(GroupId(40));
+        let shelf = command.shelves[0].id;
+        command.replicas.push(NewReplica {
             id: ReplicaId(900),
             group: GroupId(40),
             shelf,
             learner: false,
         });
-        replica.apply_ok(found);
+        replica.apply_ok(command);
         let topology = replica.topology();
         assert_eq!(topology.cluster.next_group, GroupId(41));
         assert_eq!(topology.cluster.next_replica, ReplicaId(901));
@@ -316,28 +318,31 @@ mod tests {
     #[test]
     fn inconsistent_bootstrap_is_rejected() {
         type Mutation = fn(&mut BootstrapCluster);
-        let spoils: [(Mutation, &str); 9] = [
+        let mutations: [(Mutation, &str); 9] = [
             (
-                |found| found.sealed_authority_key = Some("x".repeat(SEALED_KEY_BYTES_MAX + 1)),
+                |command| command.sealed_authority_key = Some("x".repeat(SEALED_KEY_BYTES_MAX + 1)),
                 "the sealed key of the CA",
             ),
-            (|found| found.nodes[1].id = found.nodes[0].id, "twice"),
-            (|found| found.nodes[1].name = found.nodes[0].name.clone(), "twice"),
-            (|found| found.shelves[0].node = NodeId([77; 16]), "unknown node"),
-            (|found| found.replicas[0].shelf = ShelfId([77; 16]), "unknown shelf"),
+            (|command| command.nodes[1].id = command.nodes[0].id, "twice"),
+            (|command| command.nodes[1].name = command.nodes[0].name.clone(), "twice"),
+            (|command| command.shelves[0].node = NodeId([77; 16]), "unknown node"),
+            (|command| command.replicas[0].shelf = ShelfId([77; 16]), "unknown shelf"),
             (
-                |found| found.replicas[1].shelf = found.replicas[0].shelf,
+                |command| command.replicas[1].shelf = command.replicas[0].shelf,
                 "two replicas on one shelf",
             ),
-            (|found| found.groups.push(GroupId(99)), "no replica"),
-            (|found| found.shelves[0].name.clear(), "name"),
-            (|found| found.replicas[0].id = ReplicaId(u64::MAX), "no number is left"),
+            (|command| command.groups.push(GroupId(99)), "no replica"),
+            (|command| command.shelves[0].name.clear(), "name"),
+            (
+                |command| command.replicas[0].id = ReplicaId(u64::MAX),
+                "no number is left",
+            ),
         ];
-        for (spoil, expected) in spoils {
+        for (mutate, expected) in mutations {
             let mut replica = TestReplica::new();
-            let mut found = bootstrap_command();
-            spoil(&mut found);
-            let Rejection::InvalidBootstrap { reason } = replica.apply_rejected(found) else {
+            let mut command = bootstrap_command();
+            mutate(&mut command);
+            let Rejection::InvalidBootstrap { reason } = replica.apply_rejected(command) else {
                 panic!("another rejection")
             };
             assert!(reason.contains(expected), "{reason}");
@@ -346,10 +351,10 @@ mod tests {
 
     #[test]
     fn bootstrap_without_a_system_group_is_rejected() {
-        let mut found = bootstrap_command();
-        found.groups.retain(|group| *group != GroupId::SYSTEM);
-        found.replicas.retain(|replica| replica.group != GroupId::SYSTEM);
-        let Rejection::InvalidBootstrap { reason } = TestReplica::new().apply_rejected(found) else {
+        let mut command = bootstrap_command();
+        command.groups.retain(|group| *group != GroupId::SYSTEM);
+        command.replicas.retain(|replica| replica.group != GroupId::SYSTEM);
+        let Rejection::InvalidBootstrap { reason } = TestReplica::new().apply_rejected(command) else {
             panic!("another rejection")
         };
         assert!(reason.contains("system group"), "{reason}");

@@ -24,19 +24,19 @@ pub struct ChangeSeats {
 }
 
 impl ChangeSeats {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        ensure_growth_level(at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        ensure_growth_level(applied)?;
         let mut topology = query::topology(txn)?.ok_or(Rejection::NotBootstrapped)?;
         self.check(&topology)?;
-        let (group, mut before) = (self.group, topology.assignments());
-        before.retain(|row| row.group == group);
-        let mut after = before.clone();
+        let (group, mut old_assignments) = (self.group, topology.assignments());
+        old_assignments.retain(|row| row.group == group);
+        let mut new_assignments = old_assignments.clone();
         let mut seating = Seating {
             group,
-            rows: &mut after,
+            rows: &mut new_assignments,
             seats: &mut topology.seats,
             next_replica: &mut topology.cluster.next_replica,
-            number: at.index.0,
+            number: applied.index.0,
         };
         seating.apply(&self.step).map_err(|reason| self.rejection(reason))?;
         match self.step {
@@ -47,7 +47,7 @@ impl ChangeSeats {
             SeatStep::Discard => txn.delete(key::group(group)),
             _ => {}
         }
-        write_replicas(txn, &before, &after, &topology.gone);
+        write_replicas(txn, &old_assignments, &new_assignments, &topology.deleted_replicas);
         rows::write(txn, key::SEATS.to_vec(), &topology.seats);
         rows::write(txn, key::CLUSTER.to_vec(), &topology.cluster);
         Ok(ChangeReply::Done)
@@ -87,19 +87,24 @@ impl ChangeSeats {
 }
 
 /// Writes the replica rows that have changed, and records the ids of removed replicas as retired.
-fn write_replicas(txn: &mut StateTxn<'_>, before: &[Assignment], after: &[Assignment], was_gone: &RetiredReplicaIds) {
-    for row in after.iter().filter(|row| !before.contains(row)) {
+fn write_replicas(
+    txn: &mut StateTxn<'_>,
+    old_assignments: &[Assignment],
+    new_assignments: &[Assignment],
+    old_retired_ids: &RetiredReplicaIds,
+) {
+    for row in new_assignments.iter().filter(|row| !old_assignments.contains(row)) {
         rows::write(txn, key::replica(row.replica), &Replica::from(row));
     }
-    let mut gone = was_gone.clone();
-    for row in before
+    let mut retired_ids = old_retired_ids.clone();
+    for row in old_assignments
         .iter()
-        .filter(|row| after.iter().all(|remaining| remaining.replica != row.replica))
+        .filter(|row| new_assignments.iter().all(|remaining| remaining.replica != row.replica))
     {
         txn.delete(key::replica(row.replica));
-        gone.add(row.replica.0, row.replica.0);
+        retired_ids.add(row.replica.0, row.replica.0);
     }
-    let (old, new) = (was_gone.runs(), gone.runs());
+    let (old, new) = (old_retired_ids.runs(), retired_ids.runs());
     for first in old.keys().filter(|first| !new.contains_key(first)) {
         txn.delete(key::deleted_replicas(*first));
     }
@@ -132,8 +137,8 @@ mod tests {
     #[test]
     fn new_group_is_created_once_and_takes_accounts_only_when_open() {
         let mut directory = TestReplica::with_domain("a.org").at_level(Level::GROWTH);
-        let found = |group| step(group, SeatStep::Found(PLACE));
-        directory.apply_rejected(found(3));
+        let create_group = |group| step(group, SeatStep::Found(PLACE));
+        directory.apply_rejected(create_group(3));
         let goal = SeatGoal {
             replicas: Some(1),
             directory: None,
@@ -143,19 +148,19 @@ mod tests {
             goal,
             accept_risk: true,
         });
-        directory.apply_ok(found(3));
-        directory.apply_rejected(found(4));
+        directory.apply_ok(create_group(3));
+        directory.apply_rejected(create_group(4));
         directory.apply_ok(step(3, SeatStep::Discard));
-        directory.apply_rejected(found(3));
+        directory.apply_rejected(create_group(3));
         assert!(directory.topology().given_up().contains(ReplicaId(10)));
-        directory.apply_ok(found(4));
+        directory.apply_ok(create_group(4));
         directory.apply_rejected(step(4, SeatStep::Open));
         let group_of = |directory: &mut TestReplica, name| {
-            let account = directory.add(name);
+            let account = directory.add_account(name);
             directory.account(account).group.0
         };
-        let early = ["a@a.org", "b@a.org", "c@a.org"].map(|name| group_of(&mut directory, name));
-        assert_eq!(early, [1, 2, 1]);
+        let groups_before_open = ["a@a.org", "b@a.org", "c@a.org"].map(|name| group_of(&mut directory, name));
+        assert_eq!(groups_before_open, [1, 2, 1]);
         directory.apply_ok(AdvanceReplica {
             replica: ReplicaId(11),
             stage: Stage::Member,
@@ -196,7 +201,7 @@ mod tests {
     }
 
     /// Group 3 is forming, with replica 10 as its bootstrap replica.
-    fn forming() -> TestReplica {
+    fn with_forming_group() -> TestReplica {
         let mut directory = TestReplica::bootstrapped().at_level(Level::GROWTH);
         let goal = SeatGoal {
             groups: Some(3),
@@ -212,19 +217,19 @@ mod tests {
 
     #[test]
     fn recovery_drops_a_forming_group_without_retiring_its_replicas() {
-        let mut directory = forming();
+        let mut directory = with_forming_group();
         directory.apply_ok(RecoverFromReplica { replica: ReplicaId(3) });
         directory.apply_rejected(step(3, SeatStep::Discard));
         directory.apply_rejected(step(3, SeatStep::Found(PLACE)));
-        let after = directory.topology();
-        assert!(after.seats.forming.is_empty() && !after.given_up().contains(ReplicaId(10)));
-        assert_eq!((after.groups.len(), after.replicas.len()), (3, 9));
-        directory.apply_ok(step(after.cluster.next_group.0, SeatStep::Found(PLACE)));
+        let topology = directory.topology();
+        assert!(topology.seats.forming.is_empty() && !topology.given_up().contains(ReplicaId(10)));
+        assert_eq!((topology.groups.len(), topology.replicas.len()), (3, 9));
+        directory.apply_ok(step(topology.cluster.next_group.0, SeatStep::Found(PLACE)));
     }
 
     #[test]
     fn removing_a_node_with_a_marked_learner_requires_give_up() {
-        let mut directory = forming();
+        let mut directory = with_forming_group();
         directory.apply_ok(AdvanceReplica {
             replica: ReplicaId(10),
             stage: Stage::Member,
@@ -242,11 +247,11 @@ mod tests {
             });
         }
         directory.apply_ok(step(3, SeatStep::Mark(pair)));
-        let refusal = directory.apply_rejected(RemoveNode {
+        let rejection = directory.apply_rejected(RemoveNode {
             node: add_node_command(4).node,
             give_up: false,
             is_refused: false,
         });
-        assert!(matches!(refusal, Rejection::HoldsReplicas { .. }), "{refusal}");
+        assert!(matches!(rejection, Rejection::HoldsReplicas { .. }), "{rejection}");
     }
 }

@@ -46,10 +46,10 @@ mod tests {
     #[test]
     fn disabled_account_rejects_mail_and_is_skipped_in_aliases() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
-        let bob = replica.active("bob@a.org");
-        replica.alias("both@a.org", &["ann@a.org", "bob@a.org"]);
-        replica.alias("only@a.org", &["ann@a.org"]);
+        let ann = replica.add_active_account("ann@a.org");
+        let bob = replica.add_active_account("bob@a.org");
+        replica.add_alias("both@a.org", &["ann@a.org", "bob@a.org"]);
+        replica.add_alias("only@a.org", &["ann@a.org"]);
         replica.apply_ok(DisableAccount { account: ann });
         replica.apply_ok(DisableAccount { account: ann });
         assert_eq!(replica.resolve("ann@a.org"), Resolution::Disabled);
@@ -60,7 +60,7 @@ mod tests {
     #[test]
     fn account_being_created_cannot_be_disabled() {
         let mut replica = Replica::with_domain("a.org");
-        let account = replica.add("ann@a.org");
+        let account = replica.add_account("ann@a.org");
         let state = AccountState::Creating;
         assert_eq!(
             replica.apply_rejected(DisableAccount { account }),

@@ -21,7 +21,7 @@ use crate::{key, rows};
 pub struct AdvanceDkim {
     /// The [`DkimKeys::steps`] that the sender has read.
     #[n(0)]
-    pub after: u64,
+    pub expected_steps: u64,
     /// The step.
     #[n(1)]
     pub step: DkimStep,
@@ -50,18 +50,18 @@ pub struct RotateDkim {
 }
 
 impl AdvanceDkim {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let mut keys = load_keys(txn, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut keys = load_keys(txn, applied)?;
         if record::encode(&self.step).len() > DKIM_STEP_BYTES_MAX {
             return Err(Rejection::too_many("octets of a step of the DKIM keys", DKIM_STEP_BYTES_MAX).into());
         }
-        if keys.steps != self.after {
+        if keys.steps != self.expected_steps {
             return Err(Rejection::DkimChanged.into());
         }
         match &self.step {
-            DkimStep::AddPair(new) => add_pair(&mut keys, new.clone(), at.log_time_ms)?,
-            DkimStep::Sign(domains) => sign(txn, &mut keys, domains, at.log_time_ms)?,
-            DkimStep::Withdraw(number) => withdraw(&mut keys, *number, at.log_time_ms)?,
+            DkimStep::AddPair(new) => add_pair(&mut keys, new.clone(), applied.log_time_ms)?,
+            DkimStep::Sign(domains) => set_signing_keys(txn, &mut keys, domains, applied.log_time_ms)?,
+            DkimStep::Withdraw(number) => withdraw(&mut keys, *number, applied.log_time_ms)?,
         }
         keys.steps += 1;
         Ok(store(txn, &keys))
@@ -69,8 +69,8 @@ impl AdvanceDkim {
 }
 
 impl RotateDkim {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let mut keys = load_keys(txn, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut keys = load_keys(txn, applied)?;
         if keys.last_number == 0 {
             return Err(Rejection::NoDkimKeys.into());
         }
@@ -83,36 +83,36 @@ impl RotateDkim {
     }
 }
 
-fn add_pair(keys: &mut DkimKeys, new: [DkimKey; 2], made_ms: u64) -> Result<(), Rejection> {
+fn add_pair(keys: &mut DkimKeys, new_keys: [DkimKey; 2], now_ms: u64) -> Result<(), Rejection> {
     let is_vacant = |number: &u64| keys.pairs.iter().all(|pair| pair.number % 2 != number % 2);
     let vacant = [keys.last_number + 1, keys.last_number + 2].into_iter().find(is_vacant);
     let number = vacant.ok_or(Rejection::DkimKeyInUse)?;
     keys.pairs.push(DkimPair {
         number,
-        created_ms: made_ms,
-        keys: new,
-        domains: [0; 2],
+        created_ms: now_ms,
+        keys: new_keys,
+        domain_counts: [0; 2],
         last_unused_ms: None,
     });
     (keys.last_number, keys.is_rotation_requested) = (number, false);
     Ok(())
 }
 
-fn sign(
+fn set_signing_keys(
     txn: &mut StateTxn<'_>,
     keys: &mut DkimKeys,
     domains: &[(Domain, DkimDomain)],
     now_ms: u64,
 ) -> Result<(), CommandError> {
-    let mut named = domains.iter().flat_map(|(_, new)| new.pairs).flatten();
-    if named.any(|number| keys.pairs.iter().all(|pair| pair.number != number)) {
+    let mut referenced_pairs = domains.iter().flat_map(|(_, new)| new.pairs).flatten();
+    if referenced_pairs.any(|number| keys.pairs.iter().all(|pair| pair.number != number)) {
         return Err(Rejection::DkimChanged.into());
     }
     for (domain, new) in domains {
         let row = key::dkim_domain(domain);
         let old: DkimDomain = rows::read(txn, &row)?.unwrap_or_default();
         for pair in &mut keys.pairs {
-            for (count, (old, new)) in pair.domains.iter_mut().zip(old.pairs.into_iter().zip(new.pairs)) {
+            for (count, (old, new)) in pair.domain_counts.iter_mut().zip(old.pairs.into_iter().zip(new.pairs)) {
                 match (old == Some(pair.number), new == Some(pair.number)) {
                     (false, true) => *count += 1,
                     (true, false) => (*count, pair.last_unused_ms) = (count.saturating_sub(1), Some(now_ms)),
@@ -129,10 +129,10 @@ fn sign(
 }
 
 fn withdraw(keys: &mut DkimKeys, number: u64, now_ms: u64) -> Result<(), Rejection> {
-    let at = keys.pairs.iter().position(|pair| pair.number == number);
+    let position = keys.pairs.iter().position(|pair| pair.number == number);
     match keys
         .pairs
-        .remove(at.ok_or(Rejection::DkimChanged)?)
+        .remove(position.ok_or(Rejection::DkimChanged)?)
         .is_withdrawable(now_ms)
     {
         true => Ok(()),
@@ -140,8 +140,8 @@ fn withdraw(keys: &mut DkimKeys, number: u64, now_ms: u64) -> Result<(), Rejecti
     }
 }
 
-fn load_keys(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<DkimKeys, CommandError> {
-    ensure_mail_out_level(at)?;
+fn load_keys(txn: &StateTxn<'_>, applied: &AppliedAt) -> Result<DkimKeys, CommandError> {
+    ensure_mail_out_level(applied)?;
     Ok(rows::read(txn, key::DKIM_KEYS)?.unwrap_or_default())
 }
 
@@ -155,7 +155,7 @@ mod tests {
     use mail_model::Level;
 
     use super::*;
-    use crate::limits::DKIM_KEPT_MS;
+    use crate::limits::DKIM_KEY_RETENTION_MS;
     use crate::testing::{Replica, domain};
 
     fn keys(replica: &Replica) -> DkimKeys {
@@ -167,15 +167,18 @@ mod tests {
         keys(replica).pairs.iter().map(|pair| pair.number).collect()
     }
 
-    fn next(replica: &Replica, step: DkimStep) -> AdvanceDkim {
+    fn advance_command(replica: &Replica, step: DkimStep) -> AdvanceDkim {
         let after = keys(replica).steps;
-        AdvanceDkim { after, step }
+        AdvanceDkim {
+            expected_steps: after,
+            step,
+        }
     }
 
-    fn make() -> DkimStep {
+    fn add_pair_step() -> DkimStep {
         DkimStep::AddPair([1, 2].map(|byte| DkimKey {
             public: vec![byte],
-            wrapped: vec![byte],
+            wrapped_private_key: vec![byte],
         }))
     }
 
@@ -190,55 +193,75 @@ mod tests {
         )])
     }
 
-    fn after(steps: impl IntoIterator<Item = DkimStep>) -> Replica {
-        let mut replica = Replica::bootstrapped().at_level(Level::MAIL_OUT);
+    fn replica_after(steps: impl IntoIterator<Item = DkimStep>) -> Replica {
+        let mut replica = Replica::bootstrapped().at_level(Level::OUTBOUND_MAIL);
         for step in steps {
-            replica.apply_ok(next(&replica, step));
+            replica.apply_ok(advance_command(&replica, step));
         }
         replica
     }
 
     #[test]
     fn pair_is_retained_for_seven_days_after_last_use() {
-        let mut replica = after([make(), sign("a.org", 1, 1), sign("b.org", 1, 1), make()]);
+        let mut replica = replica_after([
+            add_pair_step(),
+            sign("a.org", 1, 1),
+            sign("b.org", 1, 1),
+            add_pair_step(),
+        ]);
         for step in [sign("a.org", 2, 2), sign("b.org", 2, 1), sign("b.org", 2, 2)] {
-            replica.memory.now_ms += 2 * DKIM_KEPT_MS;
-            let refusal = replica.apply_rejected(next(&replica, DkimStep::Withdraw(1)));
-            assert_eq!(refusal, Rejection::DkimKeyInUse);
-            replica.apply_ok(next(&replica, step));
+            replica.memory.now_ms += 2 * DKIM_KEY_RETENTION_MS;
+            let rejection = replica.apply_rejected(advance_command(&replica, DkimStep::Withdraw(1)));
+            assert_eq!(rejection, Rejection::DkimKeyInUse);
+            replica.apply_ok(advance_command(&replica, step));
         }
-        replica.memory.now_ms += DKIM_KEPT_MS - 3_000;
-        for step in [DkimStep::Withdraw(1), make()] {
-            assert_eq!(replica.apply_rejected(next(&replica, step)), Rejection::DkimKeyInUse);
+        replica.memory.now_ms += DKIM_KEY_RETENTION_MS - 3_000;
+        for step in [DkimStep::Withdraw(1), add_pair_step()] {
+            assert_eq!(
+                replica.apply_rejected(advance_command(&replica, step)),
+                Rejection::DkimKeyInUse
+            );
         }
-        replica.apply_ok(next(&replica, DkimStep::Withdraw(1)));
-        replica.apply_ok(next(&replica, make()));
+        replica.apply_ok(advance_command(&replica, DkimStep::Withdraw(1)));
+        replica.apply_ok(advance_command(&replica, add_pair_step()));
         assert_eq!(numbers(&replica), [2, 3]);
     }
 
     #[test]
     fn new_pair_never_reuses_selectors_of_a_retained_pair() {
-        let replica = after([make(), sign("a.org", 1, 1), make(), DkimStep::Withdraw(2), make()]);
+        let replica = replica_after([
+            add_pair_step(),
+            sign("a.org", 1, 1),
+            add_pair_step(),
+            DkimStep::Withdraw(2),
+            add_pair_step(),
+        ]);
         assert_eq!(numbers(&replica), [1, 4]);
     }
 
     #[test]
     fn former_leader_cannot_reactivate_a_revoked_pair() {
-        let mut replica = after([make(), sign("a.org", 1, 1)]);
-        let late = [sign("b.org", 1, 1), make()].map(|step| next(&replica, step));
+        let mut replica = replica_after([add_pair_step(), sign("a.org", 1, 1)]);
+        let stale_commands = [sign("b.org", 1, 1), add_pair_step()].map(|step| advance_command(&replica, step));
         replica.apply_ok(RotateDkim { revokes: true });
-        for command in late.into_iter().chain([next(&replica, sign("b.org", 1, 1))]) {
+        for command in stale_commands
+            .into_iter()
+            .chain([advance_command(&replica, sign("b.org", 1, 1))])
+        {
             assert_eq!(replica.apply_rejected(command), Rejection::DkimChanged);
         }
-        replica.apply_ok(next(&replica, make()));
-        replica.apply_ok(next(&replica, sign("a.org", 2, 2)));
-        assert_eq!((numbers(&replica), keys(&replica).pairs[0].domains), (vec![2], [1, 1]));
+        replica.apply_ok(advance_command(&replica, add_pair_step()));
+        replica.apply_ok(advance_command(&replica, sign("a.org", 2, 2)));
+        assert_eq!(
+            (numbers(&replica), keys(&replica).pairs[0].domain_counts),
+            (vec![2], [1, 1])
+        );
     }
 
     #[test]
     fn dkim_commands_are_rejected_below_their_level() {
-        let mut replica = Replica::bootstrapped().at_level(Level::ONE_NAME);
-        let refusal = replica.apply_rejected(next(&replica, make()));
-        assert!(matches!(refusal, Rejection::Unreadable { .. }));
+        let mut replica = Replica::bootstrapped().at_level(Level::SERVICE_ADDRESSES);
+        let rejection = replica.apply_rejected(advance_command(&replica, add_pair_step()));
+        assert!(matches!(rejection, Rejection::Unreadable { .. }));
     }
 }

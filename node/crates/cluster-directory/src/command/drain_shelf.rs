@@ -24,14 +24,14 @@ pub struct DrainShelf {
 }
 
 impl DrainShelf {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         require_cluster(txn)?;
         let shelf = self.shelf;
         let Some(mut record) = rows::shelf(txn, shelf)? else {
             return Err(Rejection::NoSuchShelf { shelf }.into());
         };
         // Releases that support only lower levels ignore this field.
-        let accepts_risk = self.drained && self.accept_risk && at.level >= Level::RISKY_DRAINS;
+        let accepts_risk = self.drained && self.accept_risk && applied.level >= Level::RISKY_DRAINS;
         if (record.drained, record.accepts_risk) != (self.drained, accepts_risk) {
             (record.drained, record.accepts_risk) = (self.drained, accepts_risk);
             rows::write(txn, key::shelf(shelf), &record);
@@ -77,11 +77,11 @@ mod tests {
                 .map(|info| info.record.drained)
                 .collect()
         };
-        let all: Vec<bool> = drained(&directory);
-        assert_eq!(all, [false, true, false]);
+        let drained_flags: Vec<bool> = drained(&directory);
+        assert_eq!(drained_flags, [false, true, false]);
         directory.apply_ok(drain(2, false));
-        let all: Vec<bool> = drained(&directory);
-        assert_eq!(all, [false; 3]);
+        let drained_flags: Vec<bool> = drained(&directory);
+        assert_eq!(drained_flags, [false; 3]);
         let shelf = ShelfId([0x19; 16]);
         assert_eq!(
             directory.apply_rejected(drain(9, true)),

@@ -44,12 +44,12 @@ mod tests {
     #[test]
     fn enable_only_reverses_disable() {
         let mut replica = Replica::with_domain("a.org");
-        let account = replica.add("ann@a.org");
+        let account = replica.add_account("ann@a.org");
         assert!(matches!(
             replica.apply_rejected(EnableAccount { account }),
             Rejection::WrongState { .. }
         ));
-        let account = replica.active("bob@a.org");
+        let account = replica.add_active_account("bob@a.org");
         let before = replica.rows();
         replica.apply_ok(DisableAccount { account });
         assert_ne!(replica.rows(), before);

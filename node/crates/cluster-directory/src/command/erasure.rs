@@ -13,7 +13,7 @@ use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// The value of a [`key::ERASED`] row is only a version; the key holds all the data.
-const VALUE: &[u8] = &[1];
+const ERASED_ROW_VALUE: &[u8] = &[1];
 
 /// Allows the mail of a removed account to be erased.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -28,13 +28,13 @@ pub struct BeginErasure {
 }
 
 impl BeginErasure {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let account = self.account;
         let mut removed = match restorable_account(txn, account) {
             Err(CommandError::Rejection(Rejection::MailErased { .. })) => return Ok(ChangeReply::Done),
             removed => removed?,
         };
-        if at.log_time_ms < removed.removed_ms.saturating_add(self.retention_ms) {
+        if applied.log_time_ms < removed.removed_ms.saturating_add(self.retention_ms) {
             return Err(Rejection::MailStillRetained { account }.into());
         }
         removed.is_erased = true;
@@ -59,10 +59,10 @@ impl EndErasure {
             Err(CommandError::Rejection(Rejection::MailErased { .. })) => {
                 lists::delete_account_rules(txn, account)?;
                 txn.delete(key::removed(account));
-                txn.put(key::erased(account), VALUE);
+                txn.put(key::erased(account), ERASED_ROW_VALUE);
                 Ok(ChangeReply::Done)
             }
-            Err(refused) => Err(refused),
+            Err(error) => Err(error),
         }
     }
 }
@@ -77,17 +77,17 @@ mod tests {
     const ENTRY_MS: u64 = 1_000;
 
     fn begin(account: AccountId, entries: u64) -> BeginErasure {
-        let kept_ms = entries * ENTRY_MS;
+        let duration_ms = entries * ENTRY_MS;
         BeginErasure {
             account,
-            retention_ms: kept_ms,
+            retention_ms: duration_ms,
         }
     }
 
     #[test]
     fn erasure_waits_for_retention_and_is_irreversible() {
         let mut replica = Replica::with_domain("a.org");
-        let account = replica.active("ann@a.org");
+        let account = replica.add_active_account("ann@a.org");
         assert_eq!(
             replica.apply_rejected(begin(account, 0)),
             Rejection::NotRemoved { account }
@@ -115,13 +115,13 @@ mod tests {
         assert_eq!(replica.apply_rejected(restore), Rejection::MailErased { account });
         let removed = Rejection::AccountRemoved { account };
         assert_eq!(replica.apply_rejected(RemoveAccount { account }), removed);
-        assert!(replica.active("ann@a.org") > account);
+        assert!(replica.add_active_account("ann@a.org") > account);
     }
 
     #[test]
     fn retention_restarts_after_directory_recovery() {
         let mut replica = Replica::with_domain("a.org");
-        let account = replica.active("ann@a.org");
+        let account = replica.add_active_account("ann@a.org");
         replica.apply_ok(RemoveAccount { account });
         replica.apply_ok(RecoverFromReplica {
             replica: mail_model::ReplicaId(3),

@@ -41,7 +41,7 @@ mod tests {
     use super::*;
     use crate::testing::Replica;
 
-    fn at(group: u32, level: u32) -> GroupAtLevel {
+    fn group_at_level(group: u32, level: u32) -> GroupAtLevel {
         GroupAtLevel {
             group: GroupId(group),
             level: Level(level),
@@ -52,11 +52,11 @@ mod tests {
     fn group_level_never_decreases() {
         let mut replica = Replica::bootstrapped();
         for (level, expected) in [(2, 2), (1, 2), (3, 3)] {
-            replica.apply_ok(at(1, level));
+            replica.apply_ok(group_at_level(1, level));
             let levels = replica.topology().groups.into_iter().map(|info| info.record.level.0);
             assert_eq!(levels.collect::<Vec<_>>(), [0, expected, 0]);
         }
-        replica.apply_ok(at(1, 3));
+        replica.apply_ok(group_at_level(1, 3));
         assert!(!replica.has_written);
     }
 
@@ -64,9 +64,12 @@ mod tests {
     fn level_of_unknown_group_is_rejected() {
         let group = GroupId(9);
         assert_eq!(
-            Replica::bootstrapped().apply_rejected(at(9, 1)),
+            Replica::bootstrapped().apply_rejected(group_at_level(9, 1)),
             Rejection::NoSuchGroup { group }
         );
-        assert_eq!(Replica::new().apply_rejected(at(1, 1)), Rejection::NotBootstrapped);
+        assert_eq!(
+            Replica::new().apply_rejected(group_at_level(1, 1)),
+            Rejection::NotBootstrapped
+        );
     }
 }

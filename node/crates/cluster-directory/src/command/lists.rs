@@ -12,7 +12,7 @@ use minicbor::{Decode, Encode};
 use replication::{AppliedAt, KeyRange, StateTxn};
 
 use super::{ChangeReply, existing_account, require_cluster};
-use crate::limits::{LIST_HITS_AT_ONCE_MAX, LIST_RULES_MAX, LIST_TEXT_BYTES_MAX};
+use crate::limits::{LIST_HITS_BATCH_MAX, LIST_RULES_MAX, LIST_TEXT_BYTES_MAX};
 use crate::record::{ListRule, ListsHead, RuleName, RuleTerms};
 use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
@@ -28,7 +28,7 @@ pub struct SetListRule {
     pub terms: RuleTerms,
     /// The number of changes that the sender has read.
     #[n(2)]
-    pub seen_changes: u64,
+    pub expected_changes: u64,
 }
 
 /// Removes a rule.
@@ -48,8 +48,8 @@ pub struct CountListHits {
 }
 
 impl SetListRule {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let mut head = load_head(txn, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut head = load_head(txn, applied)?;
         let texts = [&self.name.pattern, &self.terms.comment, &self.terms.author];
         if texts.iter().any(|text| text.len() > LIST_TEXT_BYTES_MAX) {
             return Err(Rejection::too_many("octets of a pattern, a comment or an author", LIST_TEXT_BYTES_MAX).into());
@@ -57,7 +57,7 @@ impl SetListRule {
         if let Some(account) = self.name.owner {
             existing_account(txn, account)?;
         }
-        if head.changes != self.seen_changes {
+        if head.changes != self.expected_changes {
             return Err(Rejection::ListsChanged.into());
         }
         let key = key::list_rule(&self.name);
@@ -71,7 +71,7 @@ impl SetListRule {
             Some(old) if old.terms.effect == terms.effect => ListRule { terms, ..old },
             _ => ListRule {
                 terms,
-                created_ms: at.log_time_ms,
+                created_ms: applied.log_time_ms,
                 hits: 0,
                 last_hit_ms: None,
             },
@@ -83,8 +83,8 @@ impl SetListRule {
 }
 
 impl RemoveListRule {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let (mut head, key) = (load_head(txn, at)?, key::list_rule(&self.name));
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let (mut head, key) = (load_head(txn, applied)?, key::list_rule(&self.name));
         if txn.get(&key)?.is_none() {
             let pattern = self.name.pattern.clone();
             return Err(Rejection::NoSuchListRule { pattern }.into());
@@ -97,16 +97,16 @@ impl RemoveListRule {
 }
 
 impl CountListHits {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        load_head(txn, at)?;
-        if self.hits.len() > LIST_HITS_AT_ONCE_MAX {
-            return Err(Rejection::too_many("rules with new hits", LIST_HITS_AT_ONCE_MAX).into());
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        load_head(txn, applied)?;
+        if self.hits.len() > LIST_HITS_BATCH_MAX {
+            return Err(Rejection::too_many("rules with new hits", LIST_HITS_BATCH_MAX).into());
         }
         for (name, hits) in &self.hits {
             let key = key::list_rule(name);
             if let Some(mut rule) = rows::read::<ListRule>(txn, &key)? {
                 rule.hits = rule.hits.saturating_add(*hits);
-                rule.last_hit_ms = Some(at.log_time_ms);
+                rule.last_hit_ms = Some(applied.log_time_ms);
                 rows::write(txn, key, &rule);
             }
         }
@@ -129,8 +129,8 @@ pub(super) fn delete_account_rules(txn: &mut StateTxn<'_>, account: AccountId) -
     Ok(())
 }
 
-fn load_head(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<ListsHead, CommandError> {
-    if at.level < Level::SCREENING {
+fn load_head(txn: &StateTxn<'_>, applied: &AppliedAt) -> Result<ListsHead, CommandError> {
+    if applied.level < Level::SCREENING {
         let reason = format!("it needs level {}", Level::SCREENING);
         return Err(Rejection::Unreadable { reason }.into());
     }

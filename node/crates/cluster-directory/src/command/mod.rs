@@ -105,7 +105,7 @@ pub use set_send_as::SetSendAs;
 pub use steer_rebalance::SteerRebalance;
 
 use super::limits::{
-    CREDENTIAL_BYTES_MAX, CREDENTIALS_MAX, POLICY_TEXT_BYTES_MAX, PROGRAM_BYTES_MAX, SCHEME_BYTES_MAX,
+    CREDENTIAL_BYTES_MAX, CREDENTIALS_MAX, POLICY_TEXT_BYTES_MAX, RELEASE_NAME_BYTES_MAX, SCHEME_BYTES_MAX,
 };
 use super::record::{Account, Cluster, Credential, DomainKind, RemovedAccount, SecretName};
 use super::rejection::{CommandError, Rejection};
@@ -328,117 +328,117 @@ impl DirectoryCommand {
             | Self::SetSeats(_)
             | Self::ChangeSeats(_)
             | Self::SteerRebalance(_) => Level::GROWTH,
-            Self::AdvanceOrder(_) | Self::ConfirmChallenges(_) | Self::RenewCertificates(_) => Level::ONE_NAME,
+            Self::AdvanceOrder(_) | Self::ConfirmChallenges(_) | Self::RenewCertificates(_) => Level::SERVICE_ADDRESSES,
             Self::ChangePassword(_)
             | Self::RenewCredentials(_)
             | Self::AddAppPassword(_)
             | Self::RemoveAppPasswords(_)
             | Self::RecordAppPasswordUse(_) => Level::APP_PASSWORDS,
-            Self::AdvanceDkim(_) | Self::RotateDkim(_) => Level::MAIL_OUT,
+            Self::AdvanceDkim(_) | Self::RotateDkim(_) => Level::OUTBOUND_MAIL,
             Self::SetBackupDestination(_)
             | Self::StopBackup(_)
             | Self::ScheduleBackup(_)
             | Self::BeginBackupRun(_)
             | Self::ResumeBackupLog(_)
             | Self::ReportBackup(_) => Level::BACKUP,
-            Self::SetSecret(command) if command.name == SecretName::CertificateKeys => Level::ONE_NAME,
-            Self::SetSecret(command) if command.name == SecretName::SrsKeys => Level::MAIL_OUT,
+            Self::SetSecret(command) if command.name == SecretName::CertificateKeys => Level::SERVICE_ADDRESSES,
+            Self::SetSecret(command) if command.name == SecretName::SrsKeys => Level::OUTBOUND_MAIL,
             Self::AddAlias(AddAlias { targets, .. }) | Self::SetForwarding(SetForwarding { targets, .. })
                 if targets.iter().any(crate::record::Target::is_cased) =>
             {
                 Level::FORWARDING
             }
             Self::SetPolicy(command) if command.needs_forwarding() => Level::FORWARDING,
-            Self::AddAlias(command) if command.has_remote_target() => Level::MAIL_OUT,
-            Self::SetForwarding(_) | Self::SetAllowance(_) => Level::MAIL_OUT,
+            Self::AddAlias(command) if command.has_remote_target() => Level::OUTBOUND_MAIL,
+            Self::SetForwarding(_) | Self::SetAllowance(_) => Level::OUTBOUND_MAIL,
             Self::RebootstrapCluster(_) => Level::BACKUP,
             Self::SetNodeKey(_) | Self::SetSecret(_) => Level::NODE_KEYS,
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
-            Self::SetPublicEndpoints(_) | Self::SetFloatingHolder(_) => Level::ONE_NAME,
+            Self::SetPublicEndpoints(_) | Self::SetFloatingHolder(_) => Level::SERVICE_ADDRESSES,
             Self::SetPolicy(command) if command.needs_undelete() => Level::UNDELETE,
             Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
-            Self::AddAnnouncement(_) | Self::WithdrawAnnouncement(_) => Level::ONE_NAME,
+            Self::AddAnnouncement(_) | Self::WithdrawAnnouncement(_) => Level::SERVICE_ADDRESSES,
             Self::SetSendAs(_) | Self::RecordForeignFrom(_) => Level::ACCOUNT_RULES,
             Self::SetListRule(_) | Self::RemoveListRule(_) | Self::CountListHits(_) => Level::SCREENING,
             _ => Level::FIRST,
         }
     }
 
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        if self.level() == Level::FORWARDING && at.level < Level::FORWARDING {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        if self.level() == Level::FORWARDING && applied.level < Level::FORWARDING {
             let reason = format!("it needs level {}", Level::FORWARDING);
             return Err(Rejection::Unreadable { reason }.into());
         }
         match self {
-            Self::BootstrapCluster(command) => command.apply(txn, at),
+            Self::BootstrapCluster(command) => command.apply(txn, applied),
             Self::AddDomain(command) => command.apply(txn),
             Self::RemoveDomain(command) => command.apply(txn),
             Self::AddDomainAlias(command) => command.apply(txn),
             Self::RemoveDomainAlias(command) => command.apply(txn),
-            Self::AddAccount(command) => command.apply(txn, at),
+            Self::AddAccount(command) => command.apply(txn, applied),
             Self::ActivateAccount(command) => command.apply(txn),
             Self::DisableAccount(command) => command.apply(txn),
             Self::EnableAccount(command) => command.apply(txn),
-            Self::RemoveAccount(command) => command.apply(txn, at),
-            Self::SetCredentials(command) => command.apply(txn, at),
-            Self::ChangePassword(command) => command.apply(txn, at),
-            Self::RenewCredentials(command) => command.apply(txn, at),
-            Self::AddAppPassword(command) => command.apply(txn, at),
-            Self::RemoveAppPasswords(command) => command.apply(txn, at),
-            Self::RecordAppPasswordUse(command) => command.apply(txn, at),
+            Self::RemoveAccount(command) => command.apply(txn, applied),
+            Self::SetCredentials(command) => command.apply(txn, applied),
+            Self::ChangePassword(command) => command.apply(txn, applied),
+            Self::RenewCredentials(command) => command.apply(txn, applied),
+            Self::AddAppPassword(command) => command.apply(txn, applied),
+            Self::RemoveAppPasswords(command) => command.apply(txn, applied),
+            Self::RecordAppPasswordUse(command) => command.apply(txn, applied),
             Self::SetQuota(command) => command.apply(txn),
             Self::AddAddress(command) => command.apply(txn),
             Self::RemoveAddress(command) => command.apply(txn),
-            Self::AddAlias(command) => command.apply(txn, at),
-            Self::SetForwarding(command) => command.apply(txn, at),
-            Self::SetAllowance(command) => command.apply(txn, at),
+            Self::AddAlias(command) => command.apply(txn, applied),
+            Self::SetForwarding(command) => command.apply(txn, applied),
+            Self::SetAllowance(command) => command.apply(txn, applied),
             Self::RemoveAlias(command) => command.apply(txn),
             Self::SetCatchAll(command) => command.apply(txn),
-            Self::SetPolicy(command) => command.apply(txn, at),
-            Self::RetireReplicas(command) => command.apply(txn, at),
+            Self::SetPolicy(command) => command.apply(txn, applied),
+            Self::RetireReplicas(command) => command.apply(txn, applied),
             Self::ReplaceReplica(command) => command.apply(txn),
             Self::AdvanceReplica(command) => command.apply(txn),
-            Self::SetSeats(command) => command.apply(txn, at),
-            Self::ChangeSeats(command) => command.apply(txn, at),
+            Self::SetSeats(command) => command.apply(txn, applied),
+            Self::ChangeSeats(command) => command.apply(txn, applied),
             Self::AppendEvents(command) => command.apply(txn),
-            Self::DrainShelf(command) => command.apply(txn, at),
-            Self::SteerRebalance(command) => command.apply(txn, at),
-            Self::AddNode(command) => command.apply(txn, at),
-            Self::SetAddress(command) => command.apply(txn, at),
-            Self::RemoveNode(command) => command.apply(txn, at),
-            Self::DrainNode(command) => command.apply(txn, at),
-            Self::SetPublicEndpoints(command) => command.apply(txn, at),
-            Self::SetFloatingHolder(command) => command.apply(txn, at),
-            Self::AddShelf(command) => command.apply(txn, at),
-            Self::RemoveShelf(command) => command.apply(txn, at),
-            Self::SetNodeKey(command) => command.apply(txn, at),
-            Self::SetSecret(command) => command.apply(txn, at),
-            Self::AdvanceOrder(command) => command.apply(txn, at),
-            Self::ConfirmChallenges(command) => command.apply(txn, at),
-            Self::RenewCertificates(command) => command.apply(txn, at),
-            Self::AdvanceDkim(command) => command.apply(txn, at),
-            Self::RotateDkim(command) => command.apply(txn, at),
-            Self::SetBackupDestination(command) => command.apply(txn, at),
-            Self::StopBackup(command) => command.apply(txn, at),
-            Self::ScheduleBackup(command) => command.apply(txn, at),
-            Self::BeginBackupRun(command) => command.apply(txn, at),
-            Self::ResumeBackupLog(command) => command.apply(txn, at),
-            Self::ReportBackup(command) => command.apply(txn, at),
-            Self::RecoverFromReplica(command) => command.apply(txn, at),
-            Self::RebootstrapCluster(command) => command.apply(txn, at),
-            Self::RestoreAccount(command) => command.apply(txn, at),
-            Self::BeginErasure(command) => command.apply(txn, at),
+            Self::DrainShelf(command) => command.apply(txn, applied),
+            Self::SteerRebalance(command) => command.apply(txn, applied),
+            Self::AddNode(command) => command.apply(txn, applied),
+            Self::SetAddress(command) => command.apply(txn, applied),
+            Self::RemoveNode(command) => command.apply(txn, applied),
+            Self::DrainNode(command) => command.apply(txn, applied),
+            Self::SetPublicEndpoints(command) => command.apply(txn, applied),
+            Self::SetFloatingHolder(command) => command.apply(txn, applied),
+            Self::AddShelf(command) => command.apply(txn, applied),
+            Self::RemoveShelf(command) => command.apply(txn, applied),
+            Self::SetNodeKey(command) => command.apply(txn, applied),
+            Self::SetSecret(command) => command.apply(txn, applied),
+            Self::AdvanceOrder(command) => command.apply(txn, applied),
+            Self::ConfirmChallenges(command) => command.apply(txn, applied),
+            Self::RenewCertificates(command) => command.apply(txn, applied),
+            Self::AdvanceDkim(command) => command.apply(txn, applied),
+            Self::RotateDkim(command) => command.apply(txn, applied),
+            Self::SetBackupDestination(command) => command.apply(txn, applied),
+            Self::StopBackup(command) => command.apply(txn, applied),
+            Self::ScheduleBackup(command) => command.apply(txn, applied),
+            Self::BeginBackupRun(command) => command.apply(txn, applied),
+            Self::ResumeBackupLog(command) => command.apply(txn, applied),
+            Self::ReportBackup(command) => command.apply(txn, applied),
+            Self::RecoverFromReplica(command) => command.apply(txn, applied),
+            Self::RebootstrapCluster(command) => command.apply(txn, applied),
+            Self::RestoreAccount(command) => command.apply(txn, applied),
+            Self::BeginErasure(command) => command.apply(txn, applied),
             Self::EndErasure(command) => command.apply(txn),
             Self::ReportVersion(command) => command.apply(txn),
             Self::RaiseLevel(command) => command.apply(txn),
             Self::GroupAtLevel(command) => command.apply(txn),
-            Self::AddAnnouncement(command) => command.apply(txn, at),
-            Self::WithdrawAnnouncement(command) => command.apply(txn, at),
-            Self::SetSendAs(command) => command.apply(txn, at),
-            Self::RecordForeignFrom(command) => command.apply(txn, at),
-            Self::SetListRule(command) => command.apply(txn, at),
-            Self::RemoveListRule(command) => command.apply(txn, at),
-            Self::CountListHits(command) => command.apply(txn, at),
+            Self::AddAnnouncement(command) => command.apply(txn, applied),
+            Self::WithdrawAnnouncement(command) => command.apply(txn, applied),
+            Self::SetSendAs(command) => command.apply(txn, applied),
+            Self::RecordForeignFrom(command) => command.apply(txn, applied),
+            Self::SetListRule(command) => command.apply(txn, applied),
+            Self::RemoveListRule(command) => command.apply(txn, applied),
+            Self::CountListHits(command) => command.apply(txn, applied),
         }
     }
 }
@@ -531,8 +531,8 @@ fn require_cluster(rows: &dyn Rows) -> Result<Cluster, CommandError> {
 }
 
 /// Rejects a command of [`Level::ACCOUNT_RULES`] below that level, where older releases cannot decode it.
-fn ensure_account_rules_level(at: &AppliedAt) -> Result<(), CommandError> {
-    if at.level < Level::ACCOUNT_RULES {
+fn ensure_account_rules_level(applied: &AppliedAt) -> Result<(), CommandError> {
+    if applied.level < Level::ACCOUNT_RULES {
         let reason = format!("it needs level {}", Level::ACCOUNT_RULES);
         return Err(Rejection::Unreadable { reason }.into());
     }
@@ -540,8 +540,8 @@ fn ensure_account_rules_level(at: &AppliedAt) -> Result<(), CommandError> {
 }
 
 /// Rejects a command of [`Level::GROWTH`] below that level.
-fn ensure_growth_level(at: &AppliedAt) -> Result<(), CommandError> {
-    if at.level < Level::GROWTH {
+fn ensure_growth_level(applied: &AppliedAt) -> Result<(), CommandError> {
+    if applied.level < Level::GROWTH {
         let reason = format!("it needs level {}", Level::GROWTH);
         return Err(Rejection::Unreadable { reason }.into());
     }
@@ -549,27 +549,27 @@ fn ensure_growth_level(at: &AppliedAt) -> Result<(), CommandError> {
 }
 
 /// Rejects a command of [`Level::NODE_KEYS`] below that level.
-fn ensure_node_keys_level(at: &AppliedAt) -> Result<(), CommandError> {
-    if at.level < Level::NODE_KEYS {
+fn ensure_node_keys_level(applied: &AppliedAt) -> Result<(), CommandError> {
+    if applied.level < Level::NODE_KEYS {
         let reason = format!("it needs level {}", Level::NODE_KEYS);
         return Err(Rejection::Unreadable { reason }.into());
     }
     Ok(())
 }
 
-/// Rejects a command of [`Level::ONE_NAME`] below that level.
-fn ensure_one_name_level(at: &AppliedAt) -> Result<(), CommandError> {
-    if at.level < Level::ONE_NAME {
-        let reason = format!("it needs level {}", Level::ONE_NAME);
+/// Rejects a command of [`Level::SERVICE_ADDRESSES`] below that level.
+fn ensure_one_name_level(applied: &AppliedAt) -> Result<(), CommandError> {
+    if applied.level < Level::SERVICE_ADDRESSES {
+        let reason = format!("it needs level {}", Level::SERVICE_ADDRESSES);
         return Err(Rejection::Unreadable { reason }.into());
     }
     Ok(())
 }
 
-/// Rejects a command of [`Level::MAIL_OUT`] below that level.
-fn ensure_mail_out_level(at: &AppliedAt) -> Result<(), CommandError> {
-    if at.level < Level::MAIL_OUT {
-        let reason = format!("it needs level {}", Level::MAIL_OUT);
+/// Rejects a command of [`Level::OUTBOUND_MAIL`] below that level.
+fn ensure_mail_out_level(applied: &AppliedAt) -> Result<(), CommandError> {
+    if applied.level < Level::OUTBOUND_MAIL {
+        let reason = format!("it needs level {}", Level::OUTBOUND_MAIL);
         return Err(Rejection::Unreadable { reason }.into());
     }
     Ok(())
@@ -586,7 +586,7 @@ fn ensure_policy_text(text: &str) -> Result<(), CommandError> {
 /// Returns the account, or rejects the command if it does not exist.
 fn existing_account(rows: &dyn Rows, account: AccountId) -> Result<Account, CommandError> {
     match rows::account(rows, account)? {
-        Some(found) => Ok(found),
+        Some(record) => Ok(record),
         None if rows::removed(rows, account)?.is_some() || rows::is_erased(rows, account)? => {
             Err(Rejection::AccountRemoved { account }.into())
         }
@@ -629,9 +629,9 @@ fn ensure_address_unused(rows: &dyn Rows, address: &Address) -> Result<(), Comma
 }
 
 /// Rejects a release name that is too long.
-fn ensure_release_name(program: &str) -> Result<(), CommandError> {
-    if program.len() > PROGRAM_BYTES_MAX {
-        return Err(Rejection::too_many("octets of the name of a release", PROGRAM_BYTES_MAX).into());
+fn ensure_release_name(release: &str) -> Result<(), CommandError> {
+    if release.len() > RELEASE_NAME_BYTES_MAX {
+        return Err(Rejection::too_many("octets of the name of a release", RELEASE_NAME_BYTES_MAX).into());
     }
     Ok(())
 }
@@ -640,11 +640,11 @@ fn ensure_credentials(credentials: &[Credential]) -> Result<(), CommandError> {
     if credentials.len() > CREDENTIALS_MAX {
         return Err(Rejection::too_many("credentials of an account", CREDENTIALS_MAX).into());
     }
-    let fits = |credential: &Credential| {
+    let is_within_limits = |credential: &Credential| {
         (1..=SCHEME_BYTES_MAX).contains(&credential.scheme.len())
             && (1..=CREDENTIAL_BYTES_MAX).contains(&credential.value.len())
     };
-    if credentials.iter().all(fits) {
+    if credentials.iter().all(is_within_limits) {
         return Ok(());
     }
     Err(Rejection::BadCredential {

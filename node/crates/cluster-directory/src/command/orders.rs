@@ -23,7 +23,7 @@ use crate::{key, rows};
 pub struct AdvanceOrder {
     /// The [`Orders::steps`] that the sender has read.
     #[n(0)]
-    pub after: u64,
+    pub expected_steps: u64,
     /// The step.
     #[n(1)]
     pub step: OrderStep,
@@ -81,7 +81,7 @@ pub enum OrderStep {
 pub struct ConfirmChallenges {
     /// The [`Orders::steps`] at which the node read the challenges.
     #[n(0)]
-    pub after: u64,
+    pub expected_steps: u64,
     /// The node.
     #[n(1)]
     pub node: NodeId,
@@ -96,30 +96,33 @@ pub struct RenewCertificates {
 }
 
 impl AdvanceOrder {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let mut orders = load_orders(txn, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut orders = load_orders(txn, applied)?;
         if record::encode(&self.step).len() > ORDER_STEP_BYTES_MAX {
             return Err(Rejection::too_many("octets of a step of an order", ORDER_STEP_BYTES_MAX).into());
         }
-        if orders.steps != self.after {
+        if orders.steps != self.expected_steps {
             return Err(Rejection::OrderChanged.into());
         }
-        let since_ms = at.log_time_ms;
+        let since_ms = applied.log_time_ms;
         orders.order = match (&self.step, orders.order.take()) {
             (OrderStep::Begin { names, key }, None) => Some(Order {
                 names: ensure_name_count(names)?.to_vec(),
                 key: key.clone(),
-                since_ms,
+                last_step_ms: since_ms,
                 url: None,
                 challenges: Vec::new(),
-                holders: BTreeSet::new(),
+                serving_nodes: BTreeSet::new(),
             }),
             (OrderStep::Registered(account), Some(order @ Order { url: None, .. })) => {
                 orders.account = Some(account.clone());
-                Some(Order { since_ms, ..order })
+                Some(Order {
+                    last_step_ms: since_ms,
+                    ..order
+                })
             }
             (OrderStep::Placed { url, challenges }, Some(order @ Order { url: None, .. })) => Some(Order {
-                since_ms,
+                last_step_ms: since_ms,
                 url: Some(url.clone()),
                 challenges: challenges.clone(),
                 ..order
@@ -127,7 +130,7 @@ impl AdvanceOrder {
             (OrderStep::Issued(certificate), Some(order @ Order { url: Some(_), .. })) => {
                 change_names(txn, &mut orders, &order.names, |_, _| NameRecord {
                     certificate: Some(certificate.clone()),
-                    issued_ms: at.log_time_ms,
+                    issued_ms: applied.log_time_ms,
                     ..NameRecord::default()
                 })?;
                 None
@@ -163,13 +166,15 @@ impl AdvanceOrder {
 }
 
 impl ConfirmChallenges {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let mut orders = load_orders(txn, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut orders = load_orders(txn, applied)?;
         if rows::node(txn, self.node)?.is_none() {
             return Err(Rejection::NoSuchNode { node: self.node }.into());
         }
         match &mut orders.order {
-            Some(order) if order.url.is_some() && orders.steps == self.after => order.holders.insert(self.node),
+            Some(order) if order.url.is_some() && orders.steps == self.expected_steps => {
+                order.serving_nodes.insert(self.node)
+            }
             _ => return Err(Rejection::OrderChanged.into()),
         };
         Ok(store(txn, &orders))
@@ -177,8 +182,8 @@ impl ConfirmChallenges {
 }
 
 impl RenewCertificates {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let mut orders = load_orders(txn, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut orders = load_orders(txn, applied)?;
         change_names(txn, &mut orders, ensure_name_count(&self.names)?, |_, old| NameRecord {
             is_renewal_requested: true,
             ..old
@@ -188,8 +193,8 @@ impl RenewCertificates {
     }
 }
 
-fn load_orders(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Orders, CommandError> {
-    ensure_one_name_level(at)?;
+fn load_orders(txn: &StateTxn<'_>, applied: &AppliedAt) -> Result<Orders, CommandError> {
+    ensure_one_name_level(applied)?;
     Ok(rows::read(txn, key::ORDERS)?.unwrap_or_default())
 }
 
@@ -228,7 +233,10 @@ mod tests {
     use mail_model::Level;
 
     fn step(after: u64, step: OrderStep) -> AdvanceOrder {
-        AdvanceOrder { after, step }
+        AdvanceOrder {
+            expected_steps: after,
+            step,
+        }
     }
 
     fn begin() -> OrderStep {
@@ -247,7 +255,7 @@ mod tests {
             chain: "chain".to_owned(),
             key: vec![1],
             renew_ms: 2,
-            end_ms: 3,
+            expiry_ms: 3,
         })
     }
 
@@ -258,7 +266,7 @@ mod tests {
 
     #[test]
     fn only_one_order_runs_and_stale_steps_are_rejected() {
-        let mut replica = Replica::bootstrapped().at_level(Level::ONE_NAME);
+        let mut replica = Replica::bootstrapped().at_level(Level::SERVICE_ADDRESSES);
         replica.apply_ok(step(0, begin()));
         assert_eq!(replica.apply_rejected(step(1, begin())), Rejection::OrderChanged);
         replica.apply_ok(step(1, placed()));
@@ -268,14 +276,20 @@ mod tests {
         // Both commands would be valid in this state, but belong to the previous order.
         assert_eq!(replica.apply_rejected(step(2, issued())), Rejection::OrderChanged);
         let node = NodeId([1; 16]);
-        let late = ConfirmChallenges { after: 2, node };
-        assert_eq!(replica.apply_rejected(late), Rejection::OrderChanged);
-        replica.apply_ok(ConfirmChallenges { after: 5, node });
+        let stale_confirmation = ConfirmChallenges {
+            expected_steps: 2,
+            node,
+        };
+        assert_eq!(replica.apply_rejected(stale_confirmation), Rejection::OrderChanged);
+        replica.apply_ok(ConfirmChallenges {
+            expected_steps: 5,
+            node,
+        });
     }
 
     #[test]
     fn failed_order_keeps_the_certificate_and_other_names() {
-        let mut replica = Replica::bootstrapped().at_level(Level::ONE_NAME);
+        let mut replica = Replica::bootstrapped().at_level(Level::SERVICE_ADDRESSES);
         for (after, next) in (0..).zip([begin(), placed(), issued(), begin()]) {
             replica.apply_ok(step(after, next));
         }
@@ -301,7 +315,7 @@ mod tests {
     #[test]
     fn order_commands_are_rejected_below_their_level() {
         let mut replica = Replica::bootstrapped().at_level(Level::NODE_KEYS);
-        let refusal = replica.apply_rejected(step(0, begin()));
-        assert!(matches!(refusal, Rejection::Unreadable { .. }));
+        let rejection = replica.apply_rejected(step(0, begin()));
+        assert!(matches!(rejection, Rejection::Unreadable { .. }));
     }
 }

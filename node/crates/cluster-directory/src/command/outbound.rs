@@ -28,8 +28,8 @@ pub struct SetForwarding {
 }
 
 impl SetForwarding {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        ensure_mail_out_level(at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        ensure_mail_out_level(applied)?;
         existing_account(txn, self.account)?;
         if self.targets.len() > FORWARDING_TARGETS_MAX {
             return Err(Rejection::too_many("targets of a forwarding", FORWARDING_TARGETS_MAX).into());
@@ -38,22 +38,22 @@ impl SetForwarding {
         for target in &self.targets {
             self.resolve_target(txn, target)?.add_to(&mut targets);
         }
-        let mut outward = rows::outbound_settings(txn, self.account)?;
+        let mut settings = rows::outbound_settings(txn, self.account)?;
         references::replace_references(
             txn,
             &Referrer::Forwarding(self.account),
-            &outward.forwarded_to,
+            &settings.forwarded_to,
             &targets,
         );
-        outward.keeps_copy = self.keeps_copy && !targets.is_empty();
-        outward.forwarded_to = targets;
-        store(txn, self.account, &outward);
+        settings.keeps_copy = self.keeps_copy && !targets.is_empty();
+        settings.forwarded_to = targets;
+        store(txn, self.account, &settings);
         Ok(ChangeReply::Done)
     }
 
     /// Returns the target in its stored form, if it exists and does not form a loop.
-    fn resolve_target(&self, txn: &StateTxn<'_>, named: &Target) -> Result<Target, CommandError> {
-        let target = references::resolve_any_target(txn, named)?;
+    fn resolve_target(&self, txn: &StateTxn<'_>, requested: &Target) -> Result<Target, CommandError> {
+        let target = references::resolve_any_target(txn, requested)?;
         match query::check_reachability(txn, &target, &Target::Account(self.account))? {
             Reachability::NoLoop => Ok(target),
             Reachability::Loop => Err(Rejection::ForwardingLoop { target }.into()),
@@ -74,31 +74,31 @@ pub struct SetAllowance {
 }
 
 impl SetAllowance {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        ensure_mail_out_level(at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        ensure_mail_out_level(applied)?;
         existing_account(txn, self.account)?;
-        let mut outward = rows::outbound_settings(txn, self.account)?;
-        outward.allowance = self.allowance;
-        store(txn, self.account, &outward);
+        let mut settings = rows::outbound_settings(txn, self.account)?;
+        settings.allowance = self.allowance;
+        store(txn, self.account, &settings);
         Ok(ChangeReply::Done)
     }
 }
 
 /// Deletes the forwarding and rate limit of a removed account. A restore does not bring them back.
 pub(super) fn delete_settings(txn: &mut StateTxn<'_>, account: AccountId) -> Result<(), CommandError> {
-    let outward = rows::outbound_settings(txn, account)?;
-    if outward != OutboundSettings::default() {
-        references::replace_references(txn, &Referrer::Forwarding(account), &outward.forwarded_to, &[]);
+    let settings = rows::outbound_settings(txn, account)?;
+    if settings != OutboundSettings::default() {
+        references::replace_references(txn, &Referrer::Forwarding(account), &settings.forwarded_to, &[]);
         txn.delete(key::outbound_settings(account));
     }
     Ok(())
 }
 
-fn store(txn: &mut StateTxn<'_>, account: AccountId, outward: &OutboundSettings) {
-    if *outward == OutboundSettings::default() {
+fn store(txn: &mut StateTxn<'_>, account: AccountId, settings: &OutboundSettings) {
+    if *settings == OutboundSettings::default() {
         txn.delete(key::outbound_settings(account));
     } else {
-        rows::write(txn, key::outbound_settings(account), outward);
+        rows::write(txn, key::outbound_settings(account), settings);
     }
 }
 
@@ -129,37 +129,46 @@ mod tests {
     }
 
     fn with_ann_and_bob() -> (Replica, AccountId, AccountId) {
-        let mut replica = Replica::with_domain("a.org").at_level(Level::MAIL_OUT);
-        let (ann, bob) = (replica.active("ann@a.org"), replica.active("bob@a.org"));
+        let mut replica = Replica::with_domain("a.org").at_level(Level::OUTBOUND_MAIL);
+        let (ann, bob) = (
+            replica.add_active_account("ann@a.org"),
+            replica.add_active_account("bob@a.org"),
+        );
         (replica, ann, bob)
     }
 
     /// The accounts and remote addresses that `name` resolves to.
-    fn reached(replica: &Replica, name: &str) -> Vec<String> {
+    fn resolved_recipients(replica: &Replica, name: &str) -> Vec<String> {
         let route = match replica.resolve(name) {
             Resolution::WithRemote(route) => route,
             Resolution::Found(accounts) => accounts.into(),
             other => panic!("{name} reaches nobody: {other:?}"),
         };
         let accounts = route.accounts.iter().map(|to| to.account.to_string());
-        let elsewhere = route
+        let remote_addresses = route
             .remote
             .iter()
             .map(|far| format!("{} by {}", far.mailbox().unwrap(), far.local_address));
-        accounts.chain(elsewhere).collect()
+        accounts.chain(remote_addresses).collect()
     }
 
     #[test]
     fn forwarding_applies_on_every_path_to_the_account() {
         let (mut replica, ann, bob) = with_ann_and_bob();
         replica.apply_ok(forward(ann, vec![remote("ann@far.org")], false));
-        assert_eq!(reached(&replica, "Ann+x@a.org"), ["ann@far.org by ann@a.org"]);
         assert_eq!(
-            reached(&replica, "postmaster@a.org"),
+            resolved_recipients(&replica, "Ann+x@a.org"),
+            ["ann@far.org by ann@a.org"]
+        );
+        assert_eq!(
+            resolved_recipients(&replica, "postmaster@a.org"),
             ["ann@far.org by postmaster@a.org"]
         );
         replica.apply_ok(alias("team@a.org", vec![Target::Account(ann), remote("ann@far.org")]));
-        assert_eq!(reached(&replica, "team@a.org"), ["ann@far.org by team@a.org"]);
+        assert_eq!(
+            resolved_recipients(&replica, "team@a.org"),
+            ["ann@far.org by team@a.org"]
+        );
         replica.apply_ok(forward(ann, vec![Target::Account(bob)], true));
         assert_eq!(replica.accounts_of("ann@a.org"), [ann, bob]);
         replica.apply_ok(DisableAccount { account: ann });
@@ -169,22 +178,22 @@ mod tests {
     #[test]
     fn forwarding_loops_and_missing_targets_are_rejected() {
         let (mut replica, ann, bob) = with_ann_and_bob();
-        replica.alias("team@a.org", &["ann@a.org"]);
-        for back in ["ann@a.org", "team@a.org"] {
-            let refused = replica.apply_rejected(forward(ann, address_targets(&[back]), true));
-            assert!(matches!(refused, Rejection::ForwardingLoop { .. }));
+        replica.add_alias("team@a.org", &["ann@a.org"]);
+        for loop_target in ["ann@a.org", "team@a.org"] {
+            let rejection = replica.apply_rejected(forward(ann, address_targets(&[loop_target]), true));
+            assert!(matches!(rejection, Rejection::ForwardingLoop { .. }));
         }
         replica.apply_ok(forward(bob, address_targets(&["team@a.org"]), false));
-        let refused = replica.apply_rejected(alias("team@a.org", address_targets(&["bob@a.org"])));
-        assert!(matches!(refused, Rejection::Loop { .. }));
+        let rejection = replica.apply_rejected(alias("team@a.org", address_targets(&["bob@a.org"])));
+        assert!(matches!(rejection, Rejection::Loop { .. }));
         let team = RemoveAlias {
             address: address("team@a.org"),
             targets: Vec::new(),
         };
-        let refused = replica.apply_rejected(team.clone()).to_string();
+        let rejection = replica.apply_rejected(team.clone()).to_string();
         assert!(
-            refused.contains(&format!("the forwarding of account {bob}")),
-            "{refused}"
+            rejection.contains(&format!("the forwarding of account {bob}")),
+            "{rejection}"
         );
         replica.apply_ok(RemoveAccount { account: bob });
         replica.apply_ok(team);
@@ -195,9 +204,9 @@ mod tests {
     fn remote_target_is_delivered_locally_once_it_exists_locally() {
         let (mut replica, ..) = with_ann_and_bob();
         replica.apply_ok(alias("info@a.org", vec![remote("eve@b.org")]));
-        replica.domain("b.org");
-        assert_eq!(reached(&replica, "info@a.org"), ["eve@b.org by info@a.org"]);
-        let eve = replica.active("eve@b.org");
+        replica.add_domain("b.org");
+        assert_eq!(resolved_recipients(&replica, "info@a.org"), ["eve@b.org by info@a.org"]);
+        let eve = replica.add_active_account("eve@b.org");
         assert_eq!(replica.accounts_of("info@a.org"), [eve]);
         replica.apply_ok(RemoveAlias {
             address: address("info@a.org"),
@@ -219,12 +228,12 @@ mod tests {
         ));
         let typo = alias("x@a.org", vec![remote("nobody@a.org")]);
         assert!(matches!(replica.apply_rejected(typo), Rejection::NoSuchTarget { .. }));
-        let mut replica = replica.at_level(Level::ONE_NAME);
-        for refused in [
+        let mut replica = replica.at_level(Level::SERVICE_ADDRESSES);
+        for rejection in [
             replica.apply_rejected(alias("x@a.org", vec![remote("x@far.org")])),
             replica.apply_rejected(forward(ann, Vec::new(), false)),
         ] {
-            assert!(matches!(refused, Rejection::Unreadable { .. }));
+            assert!(matches!(rejection, Rejection::Unreadable { .. }));
         }
     }
 
@@ -235,8 +244,8 @@ mod tests {
         let Ok(query::Reply::Resolution(Resolution::WithRemote(route))) = reply else {
             panic!("{reply:?}")
         };
-        let here = route.accounts.into_iter().map(|to| to.forwarders);
-        let all = here.chain(route.remote.into_iter().map(|to| to.forwarders));
+        let local_forwarders = route.accounts.into_iter().map(|to| to.forwarders);
+        let all = local_forwarders.chain(route.remote.into_iter().map(|to| to.forwarders));
         all.map(|through| through.iter().map(|by| by.account).collect())
             .collect()
     }
@@ -246,12 +255,18 @@ mod tests {
         let (mut replica, ann, bob) = with_ann_and_bob();
         replica.apply_ok(forward(ann, address_targets(&["bob@a.org"]), true));
         replica.apply_ok(forward(bob, vec![remote("bob@far.org")], true));
-        replica.alias("inner@a.org", &["bob@a.org"]);
-        replica.alias("team@a.org", &["ann@a.org", "inner@a.org"]);
-        let at = |level, name| forwarders(&replica, level, name);
-        assert_eq!(at(Level::FORWARDING, "ann@a.org"), [vec![], vec![ann], vec![ann, bob]]);
-        assert_eq!(at(Level::FORWARDING, "team@a.org"), [vec![], vec![], vec![bob]]);
-        assert!(at(Level::BACKUP, "ann@a.org").iter().all(Vec::is_empty));
+        replica.add_alias("inner@a.org", &["bob@a.org"]);
+        replica.add_alias("team@a.org", &["ann@a.org", "inner@a.org"]);
+        let forwarders_at = |level, name| forwarders(&replica, level, name);
+        assert_eq!(
+            forwarders_at(Level::FORWARDING, "ann@a.org"),
+            [vec![], vec![ann], vec![ann, bob]]
+        );
+        assert_eq!(
+            forwarders_at(Level::FORWARDING, "team@a.org"),
+            [vec![], vec![], vec![bob]]
+        );
+        assert!(forwarders_at(Level::BACKUP, "ann@a.org").iter().all(Vec::is_empty));
     }
 
     #[test]
@@ -259,13 +274,16 @@ mod tests {
         let cased = |local: &str| Target::RemoteCased(address("inbox.k7@far.org"), local.into());
         let (mut replica, ann, _) = with_ann_and_bob();
         replica.apply_ok(alias("tickets@a.org", vec![remote("inbox.k7@far.org")]));
-        let early = replica.apply_rejected(alias("tickets@a.org", vec![cased("Inbox.K7")]));
-        assert!(matches!(early, Rejection::Unreadable { .. }));
+        let below_level_rejection = replica.apply_rejected(alias("tickets@a.org", vec![cased("Inbox.K7")]));
+        assert!(matches!(below_level_rejection, Rejection::Unreadable { .. }));
         let mut replica = replica.at_level(Level::FORWARDING);
         replica.apply_ok(alias("tickets@a.org", vec![cased("Inbox.K7")]));
         replica.apply_ok(forward(ann, vec![cased("Inbox.K7")], false));
         for name in ["tickets@a.org", "ann@a.org"] {
-            assert_eq!(reached(&replica, name), [format!("Inbox.K7@far.org by {name}")]);
+            assert_eq!(
+                resolved_recipients(&replica, name),
+                [format!("Inbox.K7@far.org by {name}")]
+            );
         }
         let other = replica.apply_rejected(alias("tickets@a.org", vec![cased("Eve")]));
         assert!(matches!(other, Rejection::NoSuchTarget { .. }));

@@ -81,16 +81,16 @@ pub struct RecordAppPasswordUse {
 }
 
 impl ChangePassword {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let (account, credentials) = (self.account, self.credentials.clone());
-        load_verified_account(txn, at, account, self.version)?;
-        SetCredentials { account, credentials }.apply(txn, at)
+        load_verified_account(txn, applied, account, self.version)?;
+        SetCredentials { account, credentials }.apply(txn, applied)
     }
 }
 
 impl RenewCredentials {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let mut record = load_verified_account(txn, at, self.account, self.version)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut record = load_verified_account(txn, applied, self.account, self.version)?;
         ensure_credentials(&self.credentials)?;
         record.credentials.clone_from(&self.credentials);
         rows::write(txn, key::account(self.account), &record);
@@ -99,8 +99,8 @@ impl RenewCredentials {
 }
 
 impl AddAppPassword {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let mut record = load_verified_account(txn, at, self.account, self.version)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut record = load_verified_account(txn, applied, self.account, self.version)?;
         ensure_credentials(&self.credentials)?;
         if self.name.len() > APP_PASSWORD_NAME_BYTES_MAX {
             let what = "octets of the name of an app password";
@@ -113,11 +113,11 @@ impl AddAppPassword {
             return Err(Rejection::too_many("app passwords of an account", APP_PASSWORDS_MAX).into());
         }
         record.app_passwords.push(AppPassword {
-            id: at.index.0,
+            id: applied.index.0,
             name: self.name.clone(),
             credentials: self.credentials.clone(),
-            created_ms: at.log_time_ms,
-            used_ms: None,
+            created_ms: applied.log_time_ms,
+            last_used_ms: None,
         });
         rows::write(txn, key::account(self.account), &record);
         Ok(ChangeReply::Done)
@@ -125,8 +125,8 @@ impl AddAppPassword {
 }
 
 impl RemoveAppPasswords {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let mut record = load_account(txn, at, self.account)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut record = load_account(txn, applied, self.account)?;
         match self.id {
             Some(id) => {
                 let position = app_password_index(&record, id)?;
@@ -141,18 +141,18 @@ impl RemoveAppPasswords {
 }
 
 impl RecordAppPasswordUse {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let mut record = load_account(txn, at, self.account)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut record = load_account(txn, applied, self.account)?;
         let position = app_password_index(&record, self.id)?;
-        record.app_passwords[position].used_ms = Some(at.log_time_ms);
+        record.app_passwords[position].last_used_ms = Some(applied.log_time_ms);
         rows::write(txn, key::account(self.account), &record);
         Ok(ChangeReply::Done)
     }
 }
 
 /// Returns the account, or rejects the command if the level is below [`Level::APP_PASSWORDS`].
-fn load_account(txn: &StateTxn<'_>, at: &AppliedAt, account: AccountId) -> Result<Account, CommandError> {
-    if at.level < Level::APP_PASSWORDS {
+fn load_account(txn: &StateTxn<'_>, applied: &AppliedAt, account: AccountId) -> Result<Account, CommandError> {
+    if applied.level < Level::APP_PASSWORDS {
         let reason = format!("it needs level {}", Level::APP_PASSWORDS);
         return Err(Rejection::Unreadable { reason }.into());
     }
@@ -162,11 +162,11 @@ fn load_account(txn: &StateTxn<'_>, at: &AppliedAt, account: AccountId) -> Resul
 /// Like [`load_account`], but the account must be active and still have the password of this version.
 fn load_verified_account(
     txn: &StateTxn<'_>,
-    at: &AppliedAt,
+    applied: &AppliedAt,
     account: AccountId,
     version: u64,
 ) -> Result<Account, CommandError> {
-    let record = load_account(txn, at, account)?;
+    let record = load_account(txn, applied, account)?;
     if record.credential_version != version {
         return Err(Rejection::PasswordChanged.into());
     }
@@ -189,7 +189,7 @@ mod tests {
 
     fn ann_with_phone() -> (Replica, AddAppPassword) {
         let mut replica = Replica::with_domain("a.org").at_level(Level::APP_PASSWORDS);
-        let account = replica.active("ann@a.org");
+        let account = replica.add_active_account("ann@a.org");
         let add = AddAppPassword {
             account,
             version: replica.account(account).credential_version,
@@ -228,7 +228,7 @@ mod tests {
     #[test]
     fn older_levels_refuse_app_passwords() {
         let (replica, add) = ann_with_phone();
-        let refusal = replica.at_level(Level::SCREENING).apply_rejected(add);
-        assert!(matches!(refusal, Rejection::Unreadable { .. }));
+        let rejection = replica.at_level(Level::SCREENING).apply_rejected(add);
+        assert!(matches!(rejection, Rejection::Unreadable { .. }));
     }
 }

@@ -17,19 +17,19 @@ use crate::rows;
 pub struct RaiseLevel {
     /// The level after the cluster's current level, with the first release that supports it.
     #[n(0)]
-    pub to: LevelMark,
+    pub target: LevelMark,
 }
 
 impl RaiseLevel {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
         let topology = query::topology(txn)?.ok_or(Rejection::NotBootstrapped)?;
-        ensure_release_name(&self.to.program)?;
-        let raised = topology.may_raise(self.to.level);
-        raised.map_err(|reason| rejection(&topology, reason))?;
+        ensure_release_name(&self.target.release)?;
+        let check_result = topology.may_raise(self.target.level);
+        check_result.map_err(|reason| rejection(&topology, reason))?;
         rows::write(
             txn,
             key::CLUSTER.to_vec(),
-            &topology.cluster.with_level(self.to.clone()),
+            &topology.cluster.with_level(self.target.clone()),
         );
         Ok(ChangeReply::Done)
     }
@@ -59,18 +59,18 @@ mod tests {
 
     use super::*;
     use crate::command::{AddAccount, GroupAtLevel, RemoveAccount, RestoreAccount};
-    use crate::limits::PROGRAM_BYTES_MAX;
+    use crate::limits::RELEASE_NAME_BYTES_MAX;
     use crate::testing::{Replica, address, mark, version_report};
 
     fn raise(to: u32) -> RaiseLevel {
-        RaiseLevel { to: mark(to) }
+        RaiseLevel { target: mark(to) }
     }
 
     /// A cluster whose nodes support these levels.
     fn with_supported_levels(levels: [u32; 3]) -> Replica {
         let mut replica = Replica::with_domain("a.org");
-        for (node, knows) in (1..).zip(levels) {
-            replica.apply(version_report(node, knows));
+        for (node, supported_level) in (1..).zip(levels) {
+            replica.apply(version_report(node, supported_level));
         }
         replica
     }
@@ -85,14 +85,14 @@ mod tests {
     #[test]
     fn levels_are_raised_one_at_a_time() {
         let mut replica = with_supported_levels([9; 3]);
-        for (at, wrong) in [(0, 0), (0, 2), (1, 0), (1, 1), (1, 3)] {
-            if replica.topology().cluster.level < Level(at) {
-                replica.apply_ok(raise(at));
-                adopt_level(&mut replica, 0..3, at);
+        for (current, requested) in [(0, 0), (0, 2), (1, 0), (1, 1), (1, 3)] {
+            if replica.topology().cluster.level < Level(current) {
+                replica.apply_ok(raise(current));
+                adopt_level(&mut replica, 0..3, current);
             }
-            let level = Level(at);
+            let level = Level(current);
             assert_eq!(
-                replica.apply_rejected(raise(wrong)),
+                replica.apply_rejected(raise(requested)),
                 Rejection::NotTheNextLevel { level }
             );
         }
@@ -102,17 +102,17 @@ mod tests {
     #[test]
     fn raise_requires_every_node_to_support_the_level() {
         let mut replica = with_supported_levels([1, 0, 1]);
-        let unknown_to = |name: &str| Rejection::LevelUnsupported {
+        let unsupported_by = |name: &str| Rejection::LevelUnsupported {
             nodes: vec![name.to_owned()],
             groups: Vec::new(),
         };
-        assert_eq!(replica.apply_rejected(raise(1)), unknown_to("n2"));
+        assert_eq!(replica.apply_rejected(raise(1)), unsupported_by("n2"));
         replica.apply(version_report(2, 1));
         replica.apply_ok(raise(1));
-        let mut silent = Replica::bootstrapped();
-        silent.apply(version_report(1, 1));
-        silent.apply(version_report(2, 1));
-        assert_eq!(silent.apply_rejected(raise(1)), unknown_to("n3"));
+        let mut without_reports = Replica::bootstrapped();
+        without_reports.apply(version_report(1, 1));
+        without_reports.apply(version_report(2, 1));
+        assert_eq!(without_reports.apply_rejected(raise(1)), unsupported_by("n3"));
     }
 
     #[test]
@@ -145,7 +145,7 @@ mod tests {
         replica.apply_ok(raise(1));
         adopt_level(&mut replica, 0..3, 1);
         let credentials = Vec::new();
-        let (account, _) = replica.added(AddAccount {
+        let (account, _) = replica.apply_add_account(AddAccount {
             address: address("ann@a.org"),
             credentials: credentials.clone(),
             quota_bytes: None,
@@ -161,8 +161,8 @@ mod tests {
     fn raise_is_rejected_before_bootstrap_or_with_overlong_release() {
         assert_eq!(Replica::new().apply_rejected(raise(1)), Rejection::NotBootstrapped);
         let mut to = mark(1);
-        to.program = "1".repeat(PROGRAM_BYTES_MAX + 1);
-        let refusal = with_supported_levels([1; 3]).apply_rejected(RaiseLevel { to });
-        assert!(matches!(refusal, Rejection::TooMany { .. }));
+        to.release = "1".repeat(RELEASE_NAME_BYTES_MAX + 1);
+        let rejection = with_supported_levels([1; 3]).apply_rejected(RaiseLevel { target: to });
+        assert!(matches!(rejection, Rejection::TooMany { .. }));
     }
 }

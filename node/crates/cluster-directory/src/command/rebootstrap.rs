@@ -11,7 +11,7 @@ use replication::{AppliedAt, KeyRange, ShelfError, StateTxn};
 
 use super::recover_from_replica::restart_retention;
 use super::{BootstrapCluster, ChangeReply, require_cluster};
-use crate::limits::NUMBERS_SKIPPED;
+use crate::limits::RECOVERY_ID_GAP;
 use crate::record::{Cluster, Group, Orders};
 use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
@@ -50,21 +50,21 @@ pub struct RebootstrapCluster {
 }
 
 impl RebootstrapCluster {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        if at.level < Level::BACKUP {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        if applied.level < Level::BACKUP {
             let reason = format!("it needs level {}", Level::BACKUP);
             return Err(Rejection::Unreadable { reason }.into());
         }
         let (cluster, forming) = (require_cluster(txn)?, rows::seats(txn)?.forming);
         let groups = rows::list::<Group>(txn, &KeyRange::prefix(key::GROUPS), usize::MAX)?;
         let groups = groups.iter().filter_map(|(row, _)| key::last_u32(row).map(GroupId));
-        let open = groups.filter(|group| !forming.contains(group)).collect();
-        self.check(&cluster, &open)
+        let open_groups = groups.filter(|group| !forming.contains(group)).collect();
+        self.check(&cluster, &open_groups)
             .map_err(|reason| Rejection::InvalidBootstrap { reason })?;
 
         let keys = WRAPPED_KEY_TABLES.iter().filter(|_| !self.keeps_keys);
         for table in MACHINE_TABLES.iter().chain(keys) {
-            clear(txn, table)?;
+            clear_table(txn, table)?;
         }
         forming.into_iter().for_each(|group| txn.delete(key::group(group)));
         // Drop the order in progress: the former cluster may have finished it.
@@ -72,21 +72,21 @@ impl RebootstrapCluster {
             (orders.order, orders.steps) = (None, orders.steps + 1);
             rows::write(txn, key::ORDERS.to_vec(), &orders);
         }
-        restart_retention(txn, at)?;
+        restart_retention(txn, applied)?;
         self.bootstrap.write_machines(txn);
-        let renewed = Cluster {
+        let updated = Cluster {
             id: self.bootstrap.cluster,
-            next_account: AccountId(cluster.next_account.0.saturating_add(NUMBERS_SKIPPED.into())),
+            next_account: AccountId(cluster.next_account.0.saturating_add(RECOVERY_ID_GAP.into())),
             next_replica: self.bootstrap.next_replica(),
-            bootstrapped_ms: at.log_time_ms,
+            bootstrapped_ms: applied.log_time_ms,
             recovered_ms: None,
             ..cluster
         };
-        rows::write(txn, key::CLUSTER.to_vec(), &renewed);
+        rows::write(txn, key::CLUSTER.to_vec(), &updated);
         Ok(ChangeReply::Done)
     }
 
-    fn check(&self, former: &Cluster, open: &BTreeSet<GroupId>) -> Result<(), String> {
+    fn check(&self, former: &Cluster, open_groups: &BTreeSet<GroupId>) -> Result<(), String> {
         let bootstrap = &self.bootstrap;
         bootstrap.check()?;
         if bootstrap.cluster == former.id {
@@ -99,14 +99,14 @@ impl RebootstrapCluster {
         {
             return Err("a replica has an id that the former cluster has allocated".to_owned());
         }
-        if BTreeSet::from_iter(bootstrap.groups.iter().copied()) != *open {
+        if BTreeSet::from_iter(bootstrap.groups.iter().copied()) != *open_groups {
             return Err("its groups are not those of the former cluster".to_owned());
         }
         Ok(())
     }
 }
 
-fn clear(txn: &mut StateTxn<'_>, table: &[u8]) -> Result<(), ShelfError> {
+fn clear_table(txn: &mut StateTxn<'_>, table: &[u8]) -> Result<(), ShelfError> {
     let mut keys = Vec::new();
     txn.scan(&KeyRange::prefix(table), &mut |key, _| {
         keys.push(key.to_vec());
@@ -124,14 +124,17 @@ mod tests {
     use crate::testing::{Replica, add_node_command, bootstrap_command, rebootstrap_command};
     use crate::{FloatingTerm, RemoveAccount, SetFloatingHolder};
 
-    fn former() -> Replica {
+    fn former_directory() -> Replica {
         Replica::with_domain("a.org").at_level(Level::BACKUP)
     }
 
     #[test]
     fn accounts_are_preserved_and_former_machines_are_removed() {
-        let mut directory = former();
-        let (ann, bob) = (directory.active("ann@a.org"), directory.active("bob@a.org"));
+        let mut directory = former_directory();
+        let (ann, bob) = (
+            directory.add_active_account("ann@a.org"),
+            directory.add_active_account("bob@a.org"),
+        );
         directory.apply_ok(RemoveAccount { account: bob });
         directory.apply_ok(add_node_command(4));
         let next = FloatingTerm {
@@ -150,7 +153,7 @@ mod tests {
             assert!(!row.windows(16).any(|part| ids.iter().any(|id| id == part)), "{key:?}");
         }
         assert_eq!(directory.recipients("ann@a.org")[0].account, ann);
-        assert!(directory.add("eve@a.org").0 > NUMBERS_SKIPPED.into());
+        assert!(directory.add_account("eve@a.org").0 > RECOVERY_ID_GAP.into());
         assert_eq!(directory.topology().cluster.next_replica, ReplicaId(103));
         let removed = rows::removed(&directory.view(), bob).unwrap().unwrap();
         assert!(
@@ -173,11 +176,13 @@ mod tests {
             let mut command = rebootstrap_command();
             change(&mut command.bootstrap);
             assert!(matches!(
-                former().apply_rejected(command),
+                former_directory().apply_rejected(command),
                 Rejection::InvalidBootstrap { .. }
             ));
         }
-        let refusal = former().at_level(Level(9)).apply_rejected(rebootstrap_command());
-        assert!(matches!(refusal, Rejection::Unreadable { .. }));
+        let rejection = former_directory()
+            .at_level(Level(9))
+            .apply_rejected(rebootstrap_command());
+        assert!(matches!(rejection, Rejection::Unreadable { .. }));
     }
 }

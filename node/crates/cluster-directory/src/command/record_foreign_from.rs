@@ -26,24 +26,24 @@ pub struct RecordForeignFrom {
 }
 
 impl RecordForeignFrom {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        ensure_account_rules_level(at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        ensure_account_rules_level(applied)?;
         existing_account(txn, self.account)?;
         ensure_policy_text(&self.peer)?;
         if self.from.len() > FOREIGN_FROM_BYTES_MAX {
             return Err(Rejection::too_many("octets of a From address", FOREIGN_FROM_BYTES_MAX).into());
         }
-        let mut sending = rows::send_as_state(txn, self.account)?;
-        if sending.should_record(&self.from, at.log_time_ms) {
-            if let Some(old) = sending.index_to_replace(&self.from) {
-                sending.foreign.remove(old);
+        let mut state = rows::send_as_state(txn, self.account)?;
+        if state.should_record(&self.from, applied.log_time_ms) {
+            if let Some(old) = state.index_to_replace(&self.from) {
+                state.foreign_froms.remove(old);
             }
-            sending.foreign.push(ForeignFrom {
+            state.foreign_froms.push(ForeignFrom {
                 from: self.from.clone(),
                 peer: self.peer.clone(),
-                recorded_ms: at.log_time_ms,
+                recorded_ms: applied.log_time_ms,
             });
-            rows::write(txn, key::sending(self.account), &sending);
+            rows::write(txn, key::send_as_state(self.account), &state);
         }
         Ok(ChangeReply::Done)
     }
@@ -54,14 +54,14 @@ mod tests {
     use mail_model::Level;
 
     use super::*;
-    use crate::limits::{FOREIGN_FROM_RENEWED_MS, FOREIGN_FROMS_MAX};
+    use crate::limits::{FOREIGN_FROM_RENEWAL_INTERVAL_MS, FOREIGN_FROMS_MAX};
     use crate::testing::Replica;
 
     #[test]
     fn foreign_from_writes_per_account_and_day_are_bounded() {
         let mut replica = Replica::with_domain("a.org");
         replica.memory.level = Level::ACCOUNT_RULES;
-        let account = replica.active("ann@a.org");
+        let account = replica.add_active_account("ann@a.org");
         for (addresses, expected) in [(1, 1), (100, FOREIGN_FROMS_MAX), (100, FOREIGN_FROMS_MAX)] {
             let writes = (0..100).filter(|number| {
                 let (from, peer) = (format!("{}@b.org", number % addresses), "::1".to_owned());
@@ -69,7 +69,7 @@ mod tests {
                 replica.has_written
             });
             assert_eq!(writes.count(), expected);
-            replica.memory.now_ms += FOREIGN_FROM_RENEWED_MS;
+            replica.memory.now_ms += FOREIGN_FROM_RENEWAL_INTERVAL_MS;
         }
     }
 }

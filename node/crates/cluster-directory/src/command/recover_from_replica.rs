@@ -8,7 +8,7 @@ use replication::{AppliedAt, KeyRange, StateTxn};
 
 use super::{ChangeReply, require_cluster};
 use crate::key;
-use crate::limits::NUMBERS_SKIPPED;
+use crate::limits::RECOVERY_ID_GAP;
 use crate::record::{Cluster, RemovedAccount};
 use crate::rejection::CommandError;
 use crate::rows;
@@ -23,7 +23,7 @@ pub struct RecoverFromReplica {
 }
 
 impl RecoverFromReplica {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let cluster = require_cluster(txn)?;
         forget_forming_groups(txn)?;
         let mut to_retire = Vec::new();
@@ -36,26 +36,26 @@ impl RecoverFromReplica {
             record.retired = true;
             rows::write(txn, key::replica(replica), &record);
         }
-        restart_retention(txn, at)?;
-        let skip = |number: u64| number.saturating_add(NUMBERS_SKIPPED.into());
-        let before_ms = cluster.recovered_ms.unwrap_or(0);
-        let renewed = Cluster {
+        restart_retention(txn, applied)?;
+        let skip = |number: u64| number.saturating_add(RECOVERY_ID_GAP.into());
+        let previous_recovery_ms = cluster.recovered_ms.unwrap_or(0);
+        let updated = Cluster {
             next_account: AccountId(skip(cluster.next_account.0)),
-            next_group: GroupId(cluster.next_group.0.saturating_add(NUMBERS_SKIPPED)),
+            next_group: GroupId(cluster.next_group.0.saturating_add(RECOVERY_ID_GAP)),
             next_replica: ReplicaId(skip(cluster.next_replica.0)),
             // Always later than the previous recovery, even if the clock went back.
-            recovered_ms: Some(at.log_time_ms.max(before_ms.saturating_add(1))),
+            recovered_ms: Some(applied.log_time_ms.max(previous_recovery_ms.saturating_add(1))),
             ..cluster
         };
-        rows::write(txn, key::CLUSTER.to_vec(), &renewed);
+        rows::write(txn, key::CLUSTER.to_vec(), &updated);
         Ok(ChangeReply::Done)
     }
 }
 
 /// Restarts the retention period of every removed account, because a log entry that restored such an account may have been lost.
-pub(super) fn restart_retention(txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<(), CommandError> {
+pub(super) fn restart_retention(txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<(), CommandError> {
     for (row, mut removed) in rows::list::<RemovedAccount>(txn, &KeyRange::prefix(key::REMOVED), usize::MAX)? {
-        removed.removed_ms = at.log_time_ms;
+        removed.removed_ms = applied.log_time_ms;
         rows::write(txn, row, &removed);
     }
     Ok(())
@@ -89,13 +89,13 @@ mod tests {
 
     #[test]
     fn ids_allocated_by_lost_entries_are_not_reused() {
-        let mut left = Replica::with_domain("a.org");
+        let mut survivor = Replica::with_domain("a.org");
         let mut lost = Replica::with_domain("a.org");
         // The last entries that the other replicas acknowledged never reached the survivor.
-        let given = ["ann@a.org", "bob@a.org"].map(|name| lost.add(name));
-        left.apply_ok(RecoverFromReplica { replica: ReplicaId(3) });
-        assert!(!given.contains(&left.add("eve@a.org")));
-        let (before, after) = (lost.topology().cluster, left.topology().cluster);
+        let allocated_ids = ["ann@a.org", "bob@a.org"].map(|name| lost.add_account(name));
+        survivor.apply_ok(RecoverFromReplica { replica: ReplicaId(3) });
+        assert!(!allocated_ids.contains(&survivor.add_account("eve@a.org")));
+        let (before, after) = (lost.topology().cluster, survivor.topology().cluster);
         assert!(after.next_replica > before.next_replica && after.next_group > before.next_group);
     }
 
@@ -110,7 +110,7 @@ mod tests {
             [1, 2].map(ReplicaId)
         );
         directory.apply_ok(RecoverFromReplica { replica: ReplicaId(3) });
-        let again = directory.topology();
-        assert!(again.cluster.recovered_ms > first.cluster.recovered_ms);
+        let after_second_recovery = directory.topology();
+        assert!(after_second_recovery.cluster.recovered_ms > first.cluster.recovered_ms);
     }
 }

@@ -22,7 +22,7 @@ pub struct RemoveAccount {
 }
 
 impl RemoveAccount {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let record = existing_account(txn, self.account)?;
         references::ensure_unreferenced(txn, &Target::Account(self.account))?;
         for address in &record.addresses {
@@ -36,15 +36,15 @@ impl RemoveAccount {
             txn.delete(key::address(address));
         }
         txn.delete(key::account(self.account));
-        if txn.get(&key::sending(self.account))?.is_some() {
-            txn.delete(key::sending(self.account));
+        if txn.get(&key::send_as_state(self.account))?.is_some() {
+            txn.delete(key::send_as_state(self.account));
         }
         outbound::delete_settings(txn, self.account)?;
         let tombstone = RemovedAccount {
             group: record.group,
             address: record.primary().cloned(),
-            removed_ms: at.log_time_ms,
-            more_addresses: record.addresses.into_iter().skip(1).collect(),
+            removed_ms: applied.log_time_ms,
+            other_addresses: record.addresses.into_iter().skip(1).collect(),
             quota_bytes: record.quota_bytes,
             created_ms: Some(record.created_ms),
             is_erased: false,
@@ -66,8 +66,8 @@ mod tests {
     #[test]
     fn removal_frees_addresses_but_not_the_id() {
         let mut replica = Replica::with_domain("a.org");
-        let keeper = replica.active("keeper@a.org");
-        let account = replica.active("ann@a.org");
+        let keeper = replica.add_active_account("keeper@a.org");
+        let account = replica.add_active_account("ann@a.org");
         replica.add_address(account, "ann.b@a.org");
         replica.apply_ok(RemoveAccount { account });
         assert_eq!(replica.resolve("ann@a.org"), Resolution::NoSuchUser);
@@ -80,15 +80,15 @@ mod tests {
             replica.apply_rejected(EnableAccount { account }),
             Rejection::AccountRemoved { account }
         );
-        assert!(replica.active("ann.b@a.org") > account);
+        assert!(replica.add_active_account("ann.b@a.org") > account);
         assert_eq!(replica.accounts_of("keeper@a.org"), [keeper]);
     }
 
     #[test]
     fn account_referenced_by_an_alias_cannot_be_removed() {
         let mut replica = Replica::with_domain("a.org");
-        let account = replica.active("ann@a.org");
-        replica.alias("all@a.org", &["ann@a.org"]);
+        let account = replica.add_active_account("ann@a.org");
+        replica.add_alias("all@a.org", &["ann@a.org"]);
         let what = Target::Address(address("ann@a.org"));
         let by = "the alias all@a.org".to_owned();
         assert_eq!(

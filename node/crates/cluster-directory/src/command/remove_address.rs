@@ -34,7 +34,7 @@ impl RemoveAddress {
             return Err(Rejection::LastAddress { account, address }.into());
         }
         references::ensure_unreferenced(txn, &Target::Address(address))?;
-        record.addresses.retain(|own| *own != self.address);
+        record.addresses.retain(|existing| *existing != self.address);
         txn.delete(key::address(&self.address));
         rows::write(txn, key::account(account), &record);
         Ok(ChangeReply::Done)
@@ -57,7 +57,7 @@ mod tests {
     #[test]
     fn next_address_becomes_primary_and_last_cannot_be_removed() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
+        let ann = replica.add_active_account("ann@a.org");
         replica.add_address(ann, "ann.b@a.org");
         replica.apply_ok(remove(ann, "ann@a.org"));
         assert_eq!(replica.account(ann).primary(), Some(&address("ann.b@a.org")));
@@ -75,9 +75,9 @@ mod tests {
     #[test]
     fn address_referenced_by_an_alias_cannot_be_removed() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
+        let ann = replica.add_active_account("ann@a.org");
         replica.add_address(ann, "ann.b@a.org");
-        replica.alias("x@a.org", &["ann.b@a.org"]);
+        replica.add_alias("x@a.org", &["ann.b@a.org"]);
         assert!(matches!(
             replica.apply_rejected(remove(ann, "ann.b@a.org")),
             Rejection::StillReferenced { .. }

@@ -27,26 +27,26 @@ impl RemoveAlias {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
         require_cluster(txn)?;
         let address = self.address.clone();
-        let Some(Alias { targets: before }) = rows::alias(txn, &address)? else {
+        let Some(Alias { targets: old_targets }) = rows::alias(txn, &address)? else {
             return Err(Rejection::NoSuchAlias { address }.into());
         };
-        let mut targets = before.clone();
+        let mut targets = old_targets.clone();
         for target in &self.targets {
             let stored = as_stored(txn, target)?;
-            let same = targets.iter().position(|own| match (own, target) {
+            let matching_index = targets.iter().position(|existing| match (existing, target) {
                 // The domain of a remote target may have become a local domain since.
                 (Target::Remote(remote) | Target::RemoteCased(remote, _), Target::Address(named)) => remote == named,
-                _ => *own == stored,
+                _ => *existing == stored,
             });
-            let Some(at) = same.map_or_else(
+            let Some(index) = matching_index.map_or_else(
                 || find_target_of_same_account(txn, &targets, &stored),
-                |at| Ok(Some(at)),
+                |index| Ok(Some(index)),
             )?
             else {
                 let target = target.clone();
                 return Err(Rejection::TargetNotOfAlias { address, target }.into());
             };
-            targets.remove(at);
+            targets.remove(index);
         }
         if self.targets.is_empty() {
             targets.clear();
@@ -58,7 +58,7 @@ impl RemoveAlias {
             let targets = targets.clone();
             rows::write(txn, key::alias(&self.address), &Alias { targets });
         }
-        references::replace_references(txn, &Referrer::Alias(&self.address), &before, &targets);
+        references::replace_references(txn, &Referrer::Alias(&self.address), &old_targets, &targets);
         Ok(ChangeReply::Done)
     }
 }
@@ -76,14 +76,14 @@ fn as_stored(rows: &dyn Rows, target: &Target) -> Result<Target, CommandError> {
 fn find_target_of_same_account(
     rows: &dyn Rows,
     targets: &[Target],
-    wanted: &Target,
+    requested: &Target,
 ) -> Result<Option<usize>, CommandError> {
-    let Some(account) = account_of(rows, wanted)? else {
+    let Some(account) = account_of(rows, requested)? else {
         return Ok(None);
     };
-    for (at, target) in targets.iter().enumerate() {
+    for (index, target) in targets.iter().enumerate() {
         if account_of(rows, target)? == Some(account) {
-            return Ok(Some(at));
+            return Ok(Some(index));
         }
     }
     Ok(None)
@@ -114,10 +114,10 @@ mod tests {
     #[test]
     fn alias_is_removed_with_its_last_target() {
         let mut replica = Replica::with_domain("a.org");
-        replica.active("ann@a.org");
-        let bob = replica.active("bob@a.org");
+        replica.add_active_account("ann@a.org");
+        let bob = replica.add_active_account("bob@a.org");
         let before = replica.rows();
-        replica.alias("team@a.org", &["ann@a.org", "bob@a.org"]);
+        replica.add_alias("team@a.org", &["ann@a.org", "bob@a.org"]);
         replica.apply_ok(remove("team@a.org", &["ann@a.org"]));
         assert_eq!(replica.accounts_of("team@a.org"), [bob]);
         assert!(matches!(
@@ -136,7 +136,7 @@ mod tests {
     #[test]
     fn a_target_is_removed_by_any_address_of_its_account() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
+        let ann = replica.add_active_account("ann@a.org");
         replica.add_address(ann, "sales@a.org");
         for (named, removed) in [
             (Target::Account(ann), "sales@a.org"),
@@ -155,9 +155,9 @@ mod tests {
     #[test]
     fn alias_referenced_by_another_cannot_be_removed() {
         let mut replica = Replica::with_domain("a.org");
-        replica.active("ann@a.org");
-        replica.alias("inner@a.org", &["ann@a.org"]);
-        replica.alias("outer@a.org", &["inner@a.org"]);
+        replica.add_active_account("ann@a.org");
+        replica.add_alias("inner@a.org", &["ann@a.org"]);
+        replica.add_alias("outer@a.org", &["inner@a.org"]);
         assert!(matches!(
             replica.apply_rejected(remove("inner@a.org", &[])),
             Rejection::StillReferenced { .. }

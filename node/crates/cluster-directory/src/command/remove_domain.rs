@@ -53,7 +53,8 @@ impl RemoveDomain {
     fn ensure_unused(&self, rows: &dyn Rows) -> Result<(), CommandError> {
         for table in [key::ADDRESSES, key::ALIASES] {
             if let Some(row) = rows::first_key(rows, &key::domain_prefix(table, &self.domain))? {
-                let address = key::address_of(table, &row).ok_or_else(|| record::damaged(&row, "not an address"))?;
+                let address =
+                    key::address_of(table, &row).ok_or_else(|| record::damaged_row_error(&row, "not an address"))?;
                 let domain = self.domain.clone();
                 return Err(Rejection::DomainInUse { domain, address }.into());
             }
@@ -62,7 +63,7 @@ impl RemoveDomain {
         if let Some(row) = rows::first_key(rows, &prefix)? {
             let alias = std::str::from_utf8(&row[prefix.len()..]).ok();
             let alias = alias.and_then(|alias| Domain::new(alias).ok());
-            let alias = alias.ok_or_else(|| record::damaged(&row, "not a domain"))?;
+            let alias = alias.ok_or_else(|| record::damaged_row_error(&row, "not a domain"))?;
             let domain = self.domain.clone();
             return Err(Rejection::DomainHasAlias { domain, alias }.into());
         }
@@ -84,12 +85,12 @@ mod tests {
     #[test]
     fn domain_with_an_address_cannot_be_removed() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.add("ann@a.org");
-        let refused = Rejection::DomainInUse {
+        let ann = replica.add_account("ann@a.org");
+        let rejection = Rejection::DomainInUse {
             domain: domain("a.org"),
             address: address("ann@a.org"),
         };
-        assert_eq!(replica.apply_rejected(remove("a.org")), refused);
+        assert_eq!(replica.apply_rejected(remove("a.org")), rejection);
         replica.apply_ok(RemoveAccount { account: ann });
         replica.apply_ok(remove("a.org"));
         assert!(replica.domains().is_empty());
@@ -99,17 +100,17 @@ mod tests {
     #[test]
     fn domain_with_an_alias_or_domain_alias_cannot_be_removed() {
         let mut replica = Replica::with_domain("a.org");
-        replica.add("ann@a.org");
-        replica.domain("b.org");
-        replica.alias("all@b.org", &["ann@a.org"]);
+        replica.add_account("ann@a.org");
+        replica.add_domain("b.org");
+        replica.add_alias("all@b.org", &["ann@a.org"]);
         assert!(matches!(
             replica.apply_rejected(remove("b.org")),
             Rejection::DomainInUse { .. }
         ));
-        replica.domain("c.org");
+        replica.add_domain("c.org");
         replica.apply_ok(AddDomainAlias {
             alias: domain("d.org"),
-            of: domain("c.org"),
+            target_domain: domain("c.org"),
         });
         assert!(matches!(
             replica.apply_rejected(remove("c.org")),
@@ -126,8 +127,8 @@ mod tests {
     #[test]
     fn removal_releases_the_catch_all_target() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.add("ann@a.org");
-        replica.domain("b.org");
+        let ann = replica.add_account("ann@a.org");
+        replica.add_domain("b.org");
         replica.apply_ok(SetCatchAll {
             domain: domain("b.org"),
             target: Some(Target::Account(ann)),

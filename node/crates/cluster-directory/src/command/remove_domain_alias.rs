@@ -44,11 +44,11 @@ mod tests {
     #[test]
     fn removing_a_domain_alias_keeps_its_target() {
         let mut replica = Replica::with_domain("a.org");
-        replica.active("ann@a.org");
+        replica.add_active_account("ann@a.org");
         let before = replica.rows();
         replica.apply_ok(AddDomainAlias {
             alias: domain("a.net"),
-            of: domain("a.org"),
+            target_domain: domain("a.org"),
         });
         replica.apply_ok(RemoveDomainAlias { alias: domain("a.net") });
         assert_eq!(replica.rows(), before);

@@ -30,10 +30,10 @@ impl ReplaceReplica {
             return Err(Rejection::NoSuchReplica { replica: self.replica }.into());
         };
         let assignments = rows::assignments(txn)?;
-        let is_succeeded = assignments
+        let has_successor = assignments
             .iter()
             .any(|row| row.succeeds == Some(self.replica) && row.stage == Stage::Member);
-        let mut of_group = assignments
+        let mut group_replicas = assignments
             .iter()
             .filter(|row| row.group == record.group && !row.retired);
         if assignments.len() >= REPLICAS_MAX {
@@ -41,9 +41,9 @@ impl ReplaceReplica {
         }
         let reason = if is_changing(&assignments, record.group) {
             Some("another replica of its group is on its way")
-        } else if is_succeeded || record.stage != Stage::Member {
+        } else if has_successor || record.stage != Stage::Member {
             Some("it is no member of its group")
-        } else if of_group.any(|row| row.place.shelf == self.shelf) {
+        } else if group_replicas.any(|row| row.place.shelf == self.shelf) {
             Some("its group has a replica on that shelf already")
         } else if rows::shelf(txn, self.shelf)?.is_none() {
             Some("there is no such shelf")
@@ -88,34 +88,38 @@ mod tests {
     #[test]
     fn successor_gets_a_fresh_id_and_only_one_moves_at_a_time() {
         let mut directory = TestReplica::bootstrapped();
-        let refused = |reason: &str| Rejection::NotReplaceable {
+        let not_replaceable = |reason: &str| Rejection::NotReplaceable {
             replica: ReplicaId(1),
             reason: reason.to_owned(),
         };
-        let taken = refused("its group has a replica on that shelf already");
-        assert_eq!(directory.apply_rejected(replace(1, 1)), taken, "it is there itself");
+        let shelf_in_use = not_replaceable("its group has a replica on that shelf already");
+        assert_eq!(
+            directory.apply_rejected(replace(1, 1)),
+            shelf_in_use,
+            "it is there itself"
+        );
         let lost = RetireReplicas {
             replicas: vec![ReplicaId(1)],
             accept_data_loss: false,
         };
         directory.apply_ok(lost);
-        assert_eq!(directory.apply_rejected(replace(1, 2)), taken);
+        assert_eq!(directory.apply_rejected(replace(1, 2)), shelf_in_use);
         assert_eq!(
             directory.apply_rejected(replace(1, 9)),
-            refused("there is no such shelf")
+            not_replaceable("there is no such shelf")
         );
         let replica = ReplicaId(10);
         assert_eq!(directory.apply(replace(1, 1)), ChangeReply::ReplicaPlanned { replica });
         assert_eq!(
             directory.apply_rejected(replace(1, 1)),
-            refused("another replica of its group is on its way")
+            not_replaceable("another replica of its group is on its way")
         );
         for stage in [Stage::Joining, Stage::Member] {
             directory.apply_ok(AdvanceReplica { replica, stage });
         }
         assert_eq!(
             directory.apply_rejected(replace(1, 1)),
-            refused("it is no member of its group")
+            not_replaceable("it is no member of its group")
         );
         assert_eq!(directory.topology().cluster.next_replica, ReplicaId(11));
     }

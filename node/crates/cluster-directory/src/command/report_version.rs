@@ -21,7 +21,7 @@ pub struct ReportVersion {
     pub supported_level: Level,
     /// The release that the node runs, such as `0.1.0`.
     #[n(2)]
-    pub program: String,
+    pub release: String,
     /// The highest level recorded on the node's shelves. The cluster once reached that level, so a directory that was recovered
     /// from an older replica learns the level from this field.
     #[n(3)]
@@ -33,8 +33,8 @@ impl ReportVersion {
         let cluster = require_cluster(txn)?;
         let node = self.node;
         let record = rows::node(txn, node)?.ok_or(Rejection::NoSuchNode { node })?;
-        ensure_release_name(&self.program)?;
-        ensure_release_name(&self.shelf_level.program)?;
+        ensure_release_name(&self.release)?;
+        ensure_release_name(&self.shelf_level.release)?;
         if self.shelf_level.level > self.supported_level {
             // No release opens a shelf above its supported level, so the report is wrong. Reject it, because a level can never be
             // lowered again.
@@ -43,7 +43,7 @@ impl ReportVersion {
         }
         let updated = Node {
             supported_level: Some(self.supported_level),
-            program: Some(self.program.clone()),
+            release: Some(self.release.clone()),
             ..record.clone()
         };
         if updated != record {
@@ -65,11 +65,11 @@ impl ReportVersion {
 mod tests {
     use super::*;
     use crate::command::RecoverFromReplica;
-    use crate::limits::PROGRAM_BYTES_MAX;
+    use crate::limits::RELEASE_NAME_BYTES_MAX;
     use crate::testing::{Replica, mark, version_report};
     use mail_model::ReplicaId;
 
-    fn known(replica: &Replica) -> Vec<Option<Level>> {
+    fn supported_levels(replica: &Replica) -> Vec<Option<Level>> {
         let nodes = replica.topology().nodes;
         nodes.iter().map(|node| node.record.supported_level).collect()
     }
@@ -77,15 +77,15 @@ mod tests {
     #[test]
     fn records_supported_level_and_replies_with_cluster_level() {
         let mut replica = Replica::bootstrapped();
-        assert_eq!(known(&replica), [None; 3]);
-        let at_first = ChangeReply::AtLevel(LevelMark::default());
-        assert_eq!(replica.apply(version_report(2, 5)), at_first);
-        assert_eq!(known(&replica), [None, Some(Level(5)), None]);
-        let program = &replica.topology().nodes[1].record.program;
+        assert_eq!(supported_levels(&replica), [None; 3]);
+        let first_level_reply = ChangeReply::AtLevel(LevelMark::default());
+        assert_eq!(replica.apply(version_report(2, 5)), first_level_reply);
+        assert_eq!(supported_levels(&replica), [None, Some(Level(5)), None]);
+        let program = &replica.topology().nodes[1].record.release;
         assert_eq!(program.as_deref(), Some("0.5.0"));
         // An older release is installed.
-        assert_eq!(replica.apply(version_report(2, 0)), at_first);
-        assert_eq!(known(&replica), [None, Some(Level(0)), None]);
+        assert_eq!(replica.apply(version_report(2, 0)), first_level_reply);
+        assert_eq!(supported_levels(&replica), [None, Some(Level(0)), None]);
     }
 
     #[test]
@@ -106,14 +106,14 @@ mod tests {
     fn recovered_directory_learns_its_level_from_shelves() {
         let mut replica = Replica::bootstrapped();
         replica.apply_ok(RecoverFromReplica { replica: ReplicaId(1) });
-        let with = |seen| ReportVersion {
+        let report_with_shelf_level = |seen| ReportVersion {
             shelf_level: mark(seen),
             ..version_report(1, 3)
         };
-        assert_eq!(replica.apply(with(2)), ChangeReply::AtLevel(mark(2)));
+        assert_eq!(replica.apply(report_with_shelf_level(2)), ChangeReply::AtLevel(mark(2)));
         assert_eq!(replica.topology().cluster.level_mark(), mark(2));
         // A shelf that was offline has an older level.
-        assert_eq!(replica.apply(with(1)), ChangeReply::AtLevel(mark(2)));
+        assert_eq!(replica.apply(report_with_shelf_level(1)), ChangeReply::AtLevel(mark(2)));
         assert_eq!(replica.topology().cluster.level_mark(), mark(2));
     }
 
@@ -144,15 +144,15 @@ mod tests {
     #[test]
     fn release_name_length_is_limited() {
         let mut replica = Replica::bootstrapped();
-        let program = "1".repeat(PROGRAM_BYTES_MAX + 1);
+        let program = "1".repeat(RELEASE_NAME_BYTES_MAX + 1);
         let level = Level(1);
         let seen = LevelMark {
             level,
-            program: program.clone(),
+            release: program.clone(),
         };
         for command in [
             ReportVersion {
-                program,
+                release: program,
                 ..version_report(1, 1)
             },
             ReportVersion {

@@ -22,7 +22,7 @@ pub struct RestoreAccount {
 }
 
 impl RestoreAccount {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let account = self.account;
         let removed = restorable_account(txn, account)?;
         ensure_credentials(&self.credentials)?;
@@ -36,7 +36,7 @@ impl RestoreAccount {
             addresses: removed.addresses().cloned().collect(),
             quota_bytes: removed.quota_bytes,
             credentials: self.credentials.clone(),
-            credential_version: at.index.0,
+            credential_version: applied.index.0,
             created_ms: removed.created_ms.unwrap_or(removed.removed_ms),
             app_passwords: Vec::new(),
         };
@@ -68,7 +68,7 @@ mod tests {
     #[test]
     fn restored_account_is_unchanged_except_for_its_password() {
         let mut replica = Replica::with_domain("a.org");
-        let account = replica.active("ann@a.org");
+        let account = replica.add_active_account("ann@a.org");
         replica.add_address(account, "ann.b@a.org");
         let (before, rows) = (replica.account(account), replica.rows().len());
         replica.apply_ok(RemoveAccount { account });
@@ -91,9 +91,9 @@ mod tests {
     #[test]
     fn restore_is_rejected_if_an_address_is_taken_or_its_domain_gone() {
         let mut replica = Replica::with_domain("a.org");
-        let account = replica.active("ann@a.org");
+        let account = replica.add_active_account("ann@a.org");
         replica.apply_ok(RemoveAccount { account });
-        let other = replica.active("ann@a.org");
+        let other = replica.add_active_account("ann@a.org");
         assert!(matches!(
             replica.apply_rejected(restore(account)),
             Rejection::AddressTaken { .. }
@@ -106,7 +106,7 @@ mod tests {
             replica.apply_rejected(restore(account)),
             Rejection::NoSuchDomain { .. }
         ));
-        replica.domain("a.org");
+        replica.add_domain("a.org");
         replica.apply_ok(restore(account));
         assert_eq!(replica.accounts_of("ann@a.org"), [account]);
     }

@@ -23,7 +23,7 @@ pub struct RetireReplicas {
 }
 
 impl RetireReplicas {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         require_cluster(txn)?;
         let mut records = Vec::with_capacity(self.replicas.len());
         for replica in &self.replicas {
@@ -38,7 +38,7 @@ impl RetireReplicas {
         for (replica, mut record) in records.filter(|(_, record)| !record.retired) {
             record.retired = true;
             // An administrator's decision is not an accidental loss, and does not block the replacement of other replicas.
-            record.lost_ms = (!self.accept_data_loss).then_some(at.log_time_ms);
+            record.lost_ms = (!self.accept_data_loss).then_some(applied.log_time_ms);
             rows::write(txn, key::replica(*replica), &record);
         }
         Ok(ChangeReply::Done)

@@ -68,8 +68,8 @@ mod tests {
     #[test]
     fn catch_all_receives_mail_for_unknown_addresses() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
-        let bob = replica.active("bob@a.org");
+        let ann = replica.add_active_account("ann@a.org");
+        let bob = replica.add_active_account("bob@a.org");
         replica.apply_ok(set(Some("bob@a.org")));
         assert_eq!(replica.accounts_of("nobody@a.org"), [bob]);
         assert_eq!(replica.recipients("nobody@a.org")[0].address, address("nobody@a.org"));
@@ -83,8 +83,8 @@ mod tests {
     #[test]
     fn catch_all_does_not_receive_mail_for_a_disabled_account() {
         let mut replica = Replica::with_domain("a.org");
-        let account = replica.active("ann@a.org");
-        replica.active("bob@a.org");
+        let account = replica.add_active_account("ann@a.org");
+        replica.add_active_account("bob@a.org");
         replica.apply_ok(set(Some("bob@a.org")));
         replica.apply_ok(crate::command::DisableAccount { account });
         assert_eq!(replica.resolve("ann@a.org"), Resolution::Disabled);

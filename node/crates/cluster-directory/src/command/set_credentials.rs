@@ -23,11 +23,11 @@ pub struct SetCredentials {
 }
 
 impl SetCredentials {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let mut record = existing_account(txn, self.account)?;
         ensure_credentials(&self.credentials)?;
         record.credentials.clone_from(&self.credentials);
-        record.credential_version = at.index.0;
+        record.credential_version = applied.index.0;
         record.app_passwords.clear();
         rows::write(txn, key::account(self.account), &record);
         access::emit_access_event(txn, self.account);
@@ -52,7 +52,7 @@ mod tests {
     #[test]
     fn the_version_rises_with_each_change_even_to_the_same_password() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
+        let ann = replica.add_active_account("ann@a.org");
         let mut versions = vec![replica.account(ann).credential_version];
         for _ in 0..2 {
             replica.apply_ok(set(ann, &["x", "y"]));
@@ -65,10 +65,10 @@ mod tests {
     #[test]
     fn too_many_credentials_and_unknown_accounts_are_rejected() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
-        let many = vec!["x"; CREDENTIALS_MAX + 1];
+        let ann = replica.add_active_account("ann@a.org");
+        let too_many = vec!["x"; CREDENTIALS_MAX + 1];
         assert!(matches!(
-            replica.apply_rejected(set(ann, &many)),
+            replica.apply_rejected(set(ann, &too_many)),
             Rejection::TooMany { .. }
         ));
         let account = AccountId(77);

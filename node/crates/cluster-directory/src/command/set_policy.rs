@@ -72,30 +72,30 @@ impl SetPolicy {
     }
 
     pub(super) fn needs_undelete(&self) -> bool {
-        let is_new = |change| matches!(change, &PolicyChange::UndeleteDays(_));
-        self.changes.iter().any(is_new)
+        let needs_level = |change| matches!(change, &PolicyChange::UndeleteDays(_));
+        self.changes.iter().any(needs_level)
     }
 
     pub(super) fn needs_forwarding(&self) -> bool {
         use PolicyChange::{UndeliverableBytes, UndeliverableDays};
-        let is_new = |change: &PolicyChange| matches!(change, UndeliverableDays(_) | UndeliverableBytes(_));
-        self.changes.iter().any(is_new)
+        let needs_level = |change: &PolicyChange| matches!(change, UndeliverableDays(_) | UndeliverableBytes(_));
+        self.changes.iter().any(needs_level)
     }
 
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        if self.needs_undelete() && at.level < Level::UNDELETE {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        if self.needs_undelete() && applied.level < Level::UNDELETE {
             let reason = format!("it needs level {}", Level::UNDELETE);
             return Err(Rejection::Unreadable { reason }.into());
         }
         if self.needs_account_rules() {
-            ensure_account_rules_level(at)?;
+            ensure_account_rules_level(applied)?;
         }
         require_cluster(txn)?;
         if self.changes.len() > PAGE_ROWS_MAX {
             return Err(Rejection::too_many("changes of policy at once", PAGE_ROWS_MAX).into());
         }
-        let before = rows::policy(txn)?;
-        let mut policy = before.clone();
+        let old_policy = rows::policy(txn)?;
+        let mut policy = old_policy.clone();
         let mut domains = Vec::new();
         for change in &self.changes {
             prepare(txn, change, &mut policy, &mut domains)?;
@@ -103,7 +103,7 @@ impl SetPolicy {
         references::replace_references(
             txn,
             &Referrer::Postmaster,
-            before.postmaster.as_slice(),
+            old_policy.postmaster.as_slice(),
             policy.postmaster.as_slice(),
         );
         rows::write(txn, key::POLICY.to_vec(), &policy);
@@ -184,7 +184,7 @@ mod tests {
             Rejection::NoSuchDomain { .. }
         ));
         assert_eq!(replica.policy().default_quota_bytes, None);
-        replica.domain("b.org");
+        replica.add_domain("b.org");
         let changes = vec![
             PolicyChange::DefaultQuotaBytes(Some(9)),
             PolicyChange::DefaultDomain(Some(domain("b.org"))),
@@ -198,22 +198,22 @@ mod tests {
     #[test]
     fn detail_is_switched_per_domain_and_keeps_the_catch_all() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
+        let ann = replica.add_active_account("ann@a.org");
         assert_eq!(
             replica.recipients("ann+lists@a.org")[0].detail.as_deref(),
             Some("lists")
         );
-        let off = PolicyChange::Detail {
+        let disable_detail = PolicyChange::Detail {
             domain: domain("a.org"),
             on: false,
         };
-        replica.apply_ok(set(off.clone()));
+        replica.apply_ok(set(disable_detail.clone()));
         assert_eq!(replica.resolve("ann+lists@a.org"), Resolution::NoSuchUser);
         replica.apply_ok(crate::command::SetCatchAll {
             domain: domain("a.org"),
             target: Some(Target::Account(ann)),
         });
-        replica.apply_ok(set(off));
+        replica.apply_ok(set(disable_detail));
         assert_eq!(replica.recipients("ann+lists@a.org")[0].detail, None);
     }
 
@@ -221,8 +221,8 @@ mod tests {
     fn postmaster_defaults_to_the_first_account() {
         let mut replica = Replica::with_domain("a.org");
         assert_eq!(replica.resolve("postmaster@a.org"), Resolution::NoPostmaster);
-        let first = replica.active("ann@a.org");
-        let second = replica.active("bob@a.org");
+        let first = replica.add_active_account("ann@a.org");
+        let second = replica.add_active_account("bob@a.org");
         assert_eq!(replica.accounts_of("Postmaster@a.org"), [first]);
         replica.apply_ok(set(PolicyChange::Postmaster(Some(Target::Address(address(
             "bob@a.org",
@@ -248,8 +248,8 @@ mod tests {
     #[test]
     fn real_postmaster_address_overrides_the_policy() {
         let mut replica = Replica::with_domain("a.org");
-        replica.active("ann@a.org");
-        let own = replica.active("postmaster@a.org");
-        assert_eq!(replica.accounts_of("postmaster@a.org"), [own]);
+        replica.add_active_account("ann@a.org");
+        let postmaster_account = replica.add_active_account("postmaster@a.org");
+        assert_eq!(replica.accounts_of("postmaster@a.org"), [postmaster_account]);
     }
 }

@@ -38,16 +38,16 @@ mod tests {
     #[test]
     fn account_quota_overrides_policy_and_zero_is_unlimited() {
         let mut replica = Replica::with_domain("a.org");
-        let account = replica.active("ann@a.org");
+        let account = replica.add_active_account("ann@a.org");
         let quota = |replica: &Replica| replica.recipients("ann@a.org")[0].quota_bytes;
         assert_eq!(quota(&replica), None);
         let changes = vec![PolicyChange::DefaultQuotaBytes(Some(1_000))];
         replica.apply_ok(SetPolicy { changes });
         assert_eq!(quota(&replica), Some(1_000));
-        for (own, effective) in [(Some(5), Some(5)), (Some(0), None), (None, Some(1_000))] {
-            let quota_bytes = own;
+        for (account_quota, effective) in [(Some(5), Some(5)), (Some(0), None), (None, Some(1_000))] {
+            let quota_bytes = account_quota;
             replica.apply_ok(SetQuota { account, quota_bytes });
-            assert_eq!(quota(&replica), effective, "{own:?}");
+            assert_eq!(quota(&replica), effective, "{account_quota:?}");
         }
     }
 }

@@ -7,7 +7,7 @@ use placement::{SeatGoal, Seats, by_group, mail_group_count, voter_count};
 use replication::{AppliedAt, StateTxn};
 
 use super::{ChangeReply, ensure_growth_level};
-use crate::limits::FOUND_ROWS_MAX;
+use crate::limits::BOOTSTRAP_ROWS_MAX;
 use crate::query::{self, Topology};
 use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
@@ -28,28 +28,28 @@ fn unreachable_goal(reason: String) -> CommandError {
 }
 
 impl SetSeats {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        ensure_growth_level(at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        ensure_growth_level(applied)?;
         let topology = query::topology(txn)?.ok_or(Rejection::NotBootstrapped)?;
-        let (groups, before) = (by_group(&topology.assignments()), topology.seats.goal);
+        let (groups, old_goal) = (by_group(&topology.assignments()), topology.seats.goal);
         for voters in self.goal.replicas.into_iter().chain(self.goal.directory) {
             ensure_voters(&topology, voters)?;
         }
         let counts = || groups.iter().map(|(group, rows)| (*group, voter_count(rows, *group)));
         // Repeating the current goal does not require `accept_risk` again.
-        let lowers = |(group, now): (GroupId, usize)| {
-            let wanted = self.goal.voters(group);
-            wanted != before.voters(group) && wanted.is_some_and(|wanted| wanted < now)
+        let loses_voters = |(group, current): (GroupId, usize)| {
+            let target = self.goal.voters(group);
+            target != old_goal.voters(group) && target.is_some_and(|target| target < current)
         };
-        if !self.accept_risk && counts().any(lowers) {
+        if !self.accept_risk && counts().any(loses_voters) {
             return Err(Rejection::FewerVoters.into());
         }
-        let mut goal = self.goal.or(before);
-        if let Some(wanted) = self.goal.groups {
-            ensure_groups(mail_group_count(&groups), wanted)?;
-            let of_mail = counts().filter(|(group, _)| *group != GroupId::SYSTEM);
+        let mut goal = self.goal.or(old_goal);
+        if let Some(target) = self.goal.groups {
+            ensure_groups(mail_group_count(&groups), target)?;
+            let mail_group_counts = counts().filter(|(group, _)| *group != GroupId::SYSTEM);
             goal.replicas
-                .get_or_insert(of_mail.map(|(_, now)| now).max().unwrap_or(1));
+                .get_or_insert(mail_group_counts.map(|(_, current)| current).max().unwrap_or(1));
         }
         rows::write(txn, key::SEATS.to_vec(), &Seats { goal, ..topology.seats });
         Ok(ChangeReply::Done)
@@ -69,15 +69,15 @@ fn ensure_voters(topology: &Topology, voters: usize) -> Result<(), CommandError>
     Ok(())
 }
 
-fn ensure_groups(now: usize, wanted: usize) -> Result<(), CommandError> {
-    if wanted < now {
+fn ensure_groups(current: usize, target: usize) -> Result<(), CommandError> {
+    if target < current {
         return Err(unreachable_goal(format!(
-            "the cluster has {now} mail groups, and none can be removed"
+            "the cluster has {current} mail groups, and none can be removed"
         )));
     }
     // Readers of the directory load at most this many groups, including the system group.
-    if wanted >= FOUND_ROWS_MAX {
-        return Err(Rejection::too_many("mail groups", FOUND_ROWS_MAX - 1).into());
+    if target >= BOOTSTRAP_ROWS_MAX {
+        return Err(Rejection::too_many("mail groups", BOOTSTRAP_ROWS_MAX - 1).into());
     }
     Ok(())
 }
@@ -116,7 +116,7 @@ mod tests {
 
     #[test]
     fn a_goal_that_cannot_be_reached_is_refused() {
-        for (goal, why) in [
+        for (goal, reason) in [
             (set(Some(0), None, None), "not 0"),
             (set(Some(2), None, None), "not 2"),
             (set(None, Some(7), None), "not 7"),
@@ -124,11 +124,11 @@ mod tests {
             (set(None, None, Some(1)), "none can be removed"),
             (set(None, None, Some(1_024)), "1023"),
         ] {
-            let refusal = Replica::bootstrapped()
+            let rejection = Replica::bootstrapped()
                 .at_level(Level::GROWTH)
                 .apply_rejected(goal)
                 .to_string();
-            assert!(refusal.contains(why), "{refusal}");
+            assert!(rejection.contains(reason), "{rejection}");
         }
     }
 

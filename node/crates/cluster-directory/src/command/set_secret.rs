@@ -25,12 +25,12 @@ pub struct SetSecret {
 }
 
 impl SetSecret {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        ensure_node_keys_level(at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        ensure_node_keys_level(applied)?;
         match self.name {
             SecretName::TicketKeys => {}
-            SecretName::CertificateKeys => ensure_one_name_level(at)?,
-            SecretName::SrsKeys => ensure_mail_out_level(at)?,
+            SecretName::CertificateKeys => ensure_one_name_level(applied)?,
+            SecretName::SrsKeys => ensure_mail_out_level(applied)?,
         }
         let (row, new) = (key::secret(self.name), &self.secret);
         let old: Option<SealedSecret> = rows::read(txn, &row)?;

@@ -25,22 +25,22 @@ pub struct SetSendAs {
 }
 
 impl SetSendAs {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        ensure_account_rules_level(at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        ensure_account_rules_level(applied)?;
         existing_account(txn, self.account)?;
-        let mut sending = rows::send_as_state(txn, self.account)?;
-        match (sending.rights.contains(&self.right), self.allowed) {
-            (false, true) => sending.rights.push(self.right.clone()),
-            (true, false) => sending.rights.retain(|right| *right != self.right),
+        let mut state = rows::send_as_state(txn, self.account)?;
+        match (state.rights.contains(&self.right), self.allowed) {
+            (false, true) => state.rights.push(self.right.clone()),
+            (true, false) => state.rights.retain(|right| *right != self.right),
             _ => return Ok(ChangeReply::Done),
         }
-        if sending.rights.len() > SEND_AS_RIGHTS_MAX {
+        if state.rights.len() > SEND_AS_RIGHTS_MAX {
             return Err(Rejection::too_many("send-as rights of an account", SEND_AS_RIGHTS_MAX).into());
         }
-        if sending == SendAsState::default() {
-            txn.delete(key::sending(self.account));
+        if state == SendAsState::default() {
+            txn.delete(key::send_as_state(self.account));
         } else {
-            rows::write(txn, key::sending(self.account), &sending);
+            rows::write(txn, key::send_as_state(self.account), &state);
         }
         Ok(ChangeReply::Done)
     }
@@ -59,11 +59,11 @@ mod tests {
         replica.memory.level = Level::ACCOUNT_RULES;
         replica.apply_ok(AddDomainAlias {
             alias: domain("a.net"),
-            of: domain("a.org"),
+            target_domain: domain("a.org"),
         });
-        replica.active("boss+own@a.org");
+        replica.add_active_account("boss+own@a.org");
         let command = SetSendAs {
-            account: replica.active("ann@a.org"),
+            account: replica.add_active_account("ann@a.org"),
             right,
             allowed: true,
         };
@@ -73,7 +73,7 @@ mod tests {
 
     #[test]
     fn send_as_right_covers_domain_aliases_and_subaddresses() {
-        let tried = ["boss@a.org", "boss+x@a.net", "boss+own@a.org", "boss@b.org"];
+        let addresses = ["boss@a.org", "boss+x@a.net", "boss+own@a.org", "boss@b.org"];
         for (right, expected) in [
             (SendAs::Address(address("boss@a.org")), [true, true, false, false]),
             (SendAs::Address(address("boss@b.org")), [false, false, false, true]),
@@ -81,12 +81,12 @@ mod tests {
         ] {
             let (mut replica, command) = ann_with(right);
             let ann = command.account;
-            assert_eq!(tried.map(|from| replica.may_send_as(ann, from)), expected);
+            assert_eq!(addresses.map(|from| replica.may_send_as(ann, from)), expected);
             replica.apply_ok(SetSendAs {
                 allowed: false,
                 ..command
             });
-            assert_eq!(tried.map(|from| replica.may_send_as(ann, from)), [false; 4]);
+            assert_eq!(addresses.map(|from| replica.may_send_as(ann, from)), [false; 4]);
         }
     }
 

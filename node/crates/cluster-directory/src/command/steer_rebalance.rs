@@ -15,17 +15,17 @@ use crate::{key, rows};
 pub struct SteerRebalance {
     /// The change.
     #[n(0)]
-    pub steer: RebalanceCommand,
+    pub command: RebalanceCommand,
 }
 
 impl SteerRebalance {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        ensure_growth_level(at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        ensure_growth_level(applied)?;
         require_cluster(txn)?;
-        let before: Rebalance = rows::read(txn, key::REBALANCE)?.unwrap_or_default();
-        let after = before.after_command(self.steer, at.log_time_ms);
-        if after != before {
-            rows::write(txn, key::REBALANCE.to_vec(), &after);
+        let current: Rebalance = rows::read(txn, key::REBALANCE)?.unwrap_or_default();
+        let updated = current.after_command(self.command, applied.log_time_ms);
+        if updated != current {
+            rows::write(txn, key::REBALANCE.to_vec(), &updated);
         }
         Ok(ChangeReply::Done)
     }
@@ -33,8 +33,8 @@ impl SteerRebalance {
 
 /// Counts a replica that has become a member, if a rebalance is running.
 pub(super) fn count_move(txn: &mut StateTxn<'_>) -> Result<(), CommandError> {
-    let runs = |rebalance: &Rebalance| rebalance.state == RebalanceState::Running;
-    if let Some(mut rebalance) = rows::read(txn, key::REBALANCE)?.filter(runs) {
+    let is_running = |rebalance: &Rebalance| rebalance.state == RebalanceState::Running;
+    if let Some(mut rebalance) = rows::read(txn, key::REBALANCE)?.filter(is_running) {
         rebalance.moved += 1;
         rows::write(txn, key::REBALANCE.to_vec(), &rebalance);
     }

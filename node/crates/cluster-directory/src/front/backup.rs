@@ -1,6 +1,6 @@
 //! Queries about the backup.
 
-use super::{Directory, Read, Unavailable, unexpected};
+use super::{Directory, Read, Unavailable, unexpected_reply};
 use crate::query::{BackupState, Reply, Request};
 
 impl Directory {
@@ -12,7 +12,7 @@ impl Directory {
         match self.query(&Request::Backup, read).await? {
             Reply::Backup(Some(state)) => Ok(state),
             Reply::Backup(None) => Err(Unavailable::new("the replica has not applied the bootstrap entry yet")),
-            other => Err(unexpected(&other)),
+            other => Err(unexpected_reply(&other)),
         }
     }
 }

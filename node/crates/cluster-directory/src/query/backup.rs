@@ -39,11 +39,11 @@ pub(crate) fn backup(rows: &dyn Rows) -> Result<Option<BackupState>, ShelfError>
         reports: rows::read(rows, key::BACKUP_REPORTS)?.unwrap_or_default(),
         recovered_ms: cluster.recovered_ms,
     };
-    if state.backup.place.is_some() {
+    if state.backup.destination.is_some() {
         let forming = rows::seats(rows)?.forming;
-        let all = rows::list::<Group>(rows, &KeyRange::prefix(key::GROUPS), usize::MAX)?;
-        let all = all.iter().filter_map(|(row, _)| key::last_u32(row).map(GroupId));
-        for group in all.filter(|group| !forming.contains(group)) {
+        let groups = rows::list::<Group>(rows, &KeyRange::prefix(key::GROUPS), usize::MAX)?;
+        let groups = groups.iter().filter_map(|(row, _)| key::last_u32(row).map(GroupId));
+        for group in groups.filter(|group| !forming.contains(group)) {
             let row = rows::read(rows, &key::group_backup(group))?;
             state.groups.insert(group, row.unwrap_or_default());
         }

@@ -34,9 +34,15 @@ pub(super) fn orders(rows: &dyn Rows) -> Result<Orders, ShelfError> {
 }
 
 pub(super) fn names(rows: &dyn Rows, after: Option<&Domain>) -> Result<CertificatesPage, ShelfError> {
-    let named = |row: &[u8], record| Some((key::name_in(key::CERTIFICATES, row)?, record));
+    let with_name = |row: &[u8], record| Some((key::name_in(key::CERTIFICATES, row)?, record));
     Ok(CertificatesPage {
         changes: orders(rows)?.name_changes,
-        page: page(rows, key::CERTIFICATES, after.map(key::certificate), u32::MAX, named)?,
+        page: page(
+            rows,
+            key::CERTIFICATES,
+            after.map(key::certificate),
+            u32::MAX,
+            with_name,
+        )?,
     })
 }

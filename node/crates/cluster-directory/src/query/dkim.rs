@@ -13,6 +13,12 @@ pub(super) fn keys(rows: &dyn Rows) -> Result<DkimKeys, ShelfError> {
 }
 
 pub(super) fn domains(rows: &dyn Rows, after: Option<&Domain>) -> Result<Page<(Domain, DkimDomain)>, ShelfError> {
-    let named = |row: &[u8], record| Some((key::name_in(key::DKIM_DOMAINS, row)?, record));
-    page(rows, key::DKIM_DOMAINS, after.map(key::dkim_domain), u32::MAX, named)
+    let with_name = |row: &[u8], record| Some((key::name_in(key::DKIM_DOMAINS, row)?, record));
+    page(
+        rows,
+        key::DKIM_DOMAINS,
+        after.map(key::dkim_domain),
+        u32::MAX,
+        with_name,
+    )
 }

@@ -25,7 +25,7 @@ pub struct Forwarder {
 #[derive(Default)]
 pub(super) struct Paths {
     /// The direct successors of each target.
-    pub(super) next: BTreeMap<Target, Vec<Target>>,
+    pub(super) successors: BTreeMap<Target, Vec<Target>>,
     /// The accounts that forward, each with its group.
     pub(super) forwarding: BTreeMap<AccountId, GroupId>,
 }
@@ -36,21 +36,23 @@ impl Paths {
         if self.forwarding.is_empty() {
             return BTreeMap::new();
         }
-        let (mut found, mut changed) = (BTreeMap::from([(start, BTreeSet::new())]), vec![start]);
+        let (mut forwarder_sets, mut worklist) = (BTreeMap::from([(start, BTreeSet::new())]), vec![start]);
         // A target's set only shrinks once it exists, so this loop terminates.
-        while let Some(from) = changed.pop() {
-            let mut passed = found[from].clone();
+        while let Some(from) = worklist.pop() {
+            let mut path_forwarders = forwarder_sets[from].clone();
             if let &Target::Account(account) = from {
-                passed.extend(self.forwarding.get(&account).map(|&group| Forwarder { account, group }));
+                path_forwarders.extend(self.forwarding.get(&account).map(|&group| Forwarder { account, group }));
             }
-            for to in self.next.get(from).into_iter().flatten() {
-                let common = found.get(to).map_or_else(|| passed.clone(), |known| known & &passed);
-                if found.get(to) != Some(&common) {
-                    found.insert(to, common);
-                    changed.push(to);
+            for to in self.successors.get(from).into_iter().flatten() {
+                let common = forwarder_sets
+                    .get(to)
+                    .map_or_else(|| path_forwarders.clone(), |existing| existing & &path_forwarders);
+                if forwarder_sets.get(to) != Some(&common) {
+                    forwarder_sets.insert(to, common);
+                    worklist.push(to);
                 }
             }
         }
-        found
+        forwarder_sets
     }
 }

@@ -20,27 +20,32 @@ pub(super) fn identities(rows: &dyn Rows, id: AccountId) -> Result<Vec<Address>,
     if account.state != AccountState::Active {
         return Ok(Vec::new());
     }
-    let mut found = account.addresses;
-    add_aliases(rows, &mut found, &Target::Account(id), id)?;
+    let mut addresses = account.addresses;
+    add_aliases(rows, &mut addresses, &Target::Account(id), id)?;
     // The list grows while it is walked: an alias of an alias stands for the account, too.
-    let mut at = 0;
-    while let Some(address) = found.get(at).cloned().filter(|_| at < IDENTITIES_MAX) {
-        add_aliases(rows, &mut found, &Target::Address(address), id)?;
-        at += 1;
+    let mut index = 0;
+    while let Some(address) = addresses.get(index).cloned().filter(|_| index < IDENTITIES_MAX) {
+        add_aliases(rows, &mut addresses, &Target::Address(address), id)?;
+        index += 1;
     }
-    for at in 0..found.len() {
-        for name in domain_aliases(rows, found[at].domain())? {
-            found.extend(Address::of(found[at].local(), name));
+    for index in 0..addresses.len() {
+        for name in domain_aliases(rows, addresses[index].domain())? {
+            addresses.extend(Address::of(addresses[index].local(), name));
         }
     }
-    found.truncate(IDENTITIES_MAX);
-    Ok(found)
+    addresses.truncate(IDENTITIES_MAX);
+    Ok(addresses)
 }
 
-fn add_aliases(rows: &dyn Rows, found: &mut Vec<Address>, of: &Target, id: AccountId) -> Result<(), ShelfError> {
-    for alias in references::aliases_of(rows, of, IDENTITIES_MAX)? {
-        if !found.contains(&alias) && belongs_only_to(rows, &alias, id)? {
-            found.push(alias);
+fn add_aliases(
+    rows: &dyn Rows,
+    addresses: &mut Vec<Address>,
+    target: &Target,
+    id: AccountId,
+) -> Result<(), ShelfError> {
+    for alias in references::aliases_of(rows, target, IDENTITIES_MAX)? {
+        if !addresses.contains(&alias) && belongs_only_to(rows, &alias, id)? {
+            addresses.push(alias);
         }
     }
     Ok(())
@@ -83,7 +88,7 @@ fn belongs_only_to(rows: &dyn Rows, address: &Address, id: AccountId) -> Result<
             return Ok(false);
         };
         match alias.targets.as_slice() {
-            [Target::Account(named)] => return Ok(*named == id),
+            [Target::Account(target_id)] => return Ok(*target_id == id),
             [Target::Address(next)] => address = next.clone(),
             _ => return Ok(false),
         }
@@ -115,45 +120,45 @@ mod tests {
     #[test]
     fn account_may_send_as_own_addresses_and_exclusive_aliases() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
-        let bob = replica.active("bob@a.org");
+        let ann = replica.add_active_account("ann@a.org");
+        let bob = replica.add_active_account("bob@a.org");
         replica.add_address(ann, "ann.b@a.org");
-        replica.alias("info@a.org", &["ann.b@a.org"]);
-        replica.alias("desk@a.org", &["info@a.org"]);
-        replica.alias("team@a.org", &["ann@a.org", "bob@a.org"]);
+        replica.add_alias("info@a.org", &["ann.b@a.org"]);
+        replica.add_alias("desk@a.org", &["info@a.org"]);
+        replica.add_alias("team@a.org", &["ann@a.org", "bob@a.org"]);
         replica.apply_ok(AddAlias {
             address: address("head@a.org"),
             targets: vec![Target::Account(ann)],
         });
         replica.apply_ok(AddDomainAlias {
             alias: domain("a.net"),
-            of: domain("a.org"),
+            target_domain: domain("a.org"),
         });
         let names = ["ann", "ann.b", "head", "info", "desk"];
         let mut expected: Vec<_> = names.iter().map(|name| address(&format!("{name}@a.org"))).collect();
         expected.extend(names.iter().map(|name| address(&format!("{name}@a.net"))));
         assert_eq!(replica.identities(ann), expected);
-        for yes in expected {
-            assert!(replica.may_send_as(ann, &yes.to_string()), "{yes}");
-            assert!(!replica.may_send_as(bob, &yes.to_string()), "{yes}");
+        for allowed in expected {
+            assert!(replica.may_send_as(ann, &allowed.to_string()), "{allowed}");
+            assert!(!replica.may_send_as(bob, &allowed.to_string()), "{allowed}");
         }
         assert!(replica.may_send_as(ann, "ann+x@a.org"));
-        for no in [
+        for denied in [
             "team@a.org",
             "bob@a.org",
             "nobody@a.org",
             "ann@elsewhere.org",
             "postmaster@a.org",
         ] {
-            assert!(!replica.may_send_as(ann, no), "{no}");
+            assert!(!replica.may_send_as(ann, denied), "{denied}");
         }
     }
 
     #[test]
     fn subaddress_that_is_a_real_address_belongs_to_its_owner() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
-        let other = replica.active("ann+x@a.org");
+        let ann = replica.add_active_account("ann@a.org");
+        let other = replica.add_active_account("ann+x@a.org");
         assert!(!replica.may_send_as(ann, "ann+x@a.org"));
         assert!(replica.may_send_as(other, "ann+x@a.org"));
     }
@@ -161,7 +166,7 @@ mod tests {
     #[test]
     fn disabled_account_has_no_identities() {
         let mut replica = Replica::with_domain("a.org");
-        let account = replica.active("ann@a.org");
+        let account = replica.add_active_account("ann@a.org");
         replica.apply_ok(DisableAccount { account });
         assert!(replica.identities(account).is_empty());
         assert!(!replica.may_send_as(account, "ann@a.org"));

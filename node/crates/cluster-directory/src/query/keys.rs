@@ -7,7 +7,7 @@ use minicbor::{Decode, Encode};
 use replication::{KeyRange, ShelfError};
 
 use crate::key;
-use crate::limits::NODES_EVER_MAX;
+use crate::limits::LIFETIME_NODES_MAX;
 use crate::record::{Node, NodeKey, SealedSecret, SecretName};
 use crate::rows::{self, Rows};
 
@@ -23,7 +23,7 @@ pub struct Keyring {
 }
 
 pub(super) fn keyring(rows: &dyn Rows, name: SecretName) -> Result<Keyring, ShelfError> {
-    let nodes = rows::list::<Node>(rows, &KeyRange::prefix(key::NODES), NODES_EVER_MAX)?;
+    let nodes = rows::list::<Node>(rows, &KeyRange::prefix(key::NODES), LIFETIME_NODES_MAX)?;
     let keys = nodes
         .into_iter()
         .filter_map(|(row, node)| Some((NodeId(key::last_id(&row)?), node.key?)));

@@ -19,7 +19,7 @@ pub struct Page<T> {
     pub rows: Vec<T>,
     /// Whether more rows follow the last one.
     #[n(1)]
-    pub more: bool,
+    pub has_more: bool,
 }
 
 /// One line of a list of accounts. Carries no credentials.
@@ -149,9 +149,13 @@ pub(super) fn send_as_states(
     after: Option<AccountId>,
     limit: u32,
 ) -> Result<Page<(AccountId, SendAsState)>, ShelfError> {
-    page(rows, key::SENDING, after.map(key::sending), limit, |row, sending| {
-        Some((AccountId(key::last_u64(row)?), sending))
-    })
+    page(
+        rows,
+        key::SEND_AS_STATES,
+        after.map(key::send_as_state),
+        limit,
+        |row, state| Some((AccountId(key::last_u64(row)?), state)),
+    )
 }
 
 pub(super) fn outbound_settings(
@@ -163,7 +167,7 @@ pub(super) fn outbound_settings(
         key::OUTBOUND_SETTINGS,
         after.map(key::outbound_settings),
         u32::MAX,
-        |row, outward| Some((AccountId(key::last_u64(row)?), outward)),
+        |row, settings| Some((AccountId(key::last_u64(row)?), settings)),
     )
 }
 
@@ -173,7 +177,7 @@ pub(super) fn page<T, S>(
     table: &[u8],
     after: Option<Vec<u8>>,
     limit: u32,
-    summary: impl Fn(&[u8], T) -> Option<S>,
+    summarize: impl Fn(&[u8], T) -> Option<S>,
 ) -> Result<Page<S>, ShelfError>
 where
     T: for<'b> Decode<'b, ()>,
@@ -185,30 +189,34 @@ where
         after.push(0);
         range.from = after;
     }
-    let (mut found, mut bytes, mut more) = (Vec::new(), 0, false);
-    let mut damage = None;
+    let (mut summaries, mut bytes, mut more) = (Vec::new(), 0, false);
+    let mut decode_error = None;
     rows.scan_rows(&range, &mut |row, value| {
-        if found.len() == limit || bytes >= PAGE_BYTES_MAX {
+        if summaries.len() == limit || bytes >= PAGE_BYTES_MAX {
             more = true;
             return Break(());
         }
         bytes += row.len() + value.len();
-        let read = rows::decode(row, value)
-            .and_then(|record| summary(row, record).ok_or_else(|| record::damaged(row, "key of another shape")));
-        match read {
+        let decoded = rows::decode(row, value).and_then(|record| {
+            summarize(row, record).ok_or_else(|| record::damaged_row_error(row, "key of another shape"))
+        });
+        match decoded {
             Ok(line) => {
-                found.push(line);
+                summaries.push(line);
                 Continue(())
             }
             Err(error) => {
-                damage = Some(error);
+                decode_error = Some(error);
                 Break(())
             }
         }
     })?;
-    match damage {
+    match decode_error {
         Some(error) => Err(error),
-        None => Ok(Page { rows: found, more }),
+        None => Ok(Page {
+            rows: summaries,
+            has_more: more,
+        }),
     }
 }
 
@@ -221,58 +229,58 @@ mod tests {
     #[test]
     fn pages_have_no_gaps_or_overlaps() {
         let mut replica = Replica::with_domain("a.org");
-        let ids: Vec<_> = (0..7).map(|n| replica.add(&format!("u{n}@a.org"))).collect();
-        let (mut seen, mut after) = (Vec::new(), None);
+        let ids: Vec<_> = (0..7).map(|n| replica.add_account(&format!("u{n}@a.org"))).collect();
+        let (mut listed_ids, mut after) = (Vec::new(), None);
         loop {
-            let Reply::Accounts(page) = replica.ask(&Request::Accounts { after, limit: 3 }) else {
+            let Reply::Accounts(page) = replica.query(&Request::Accounts { after, limit: 3 }) else {
                 panic!("other")
             };
-            seen.extend(page.rows.iter().map(|row| row.account));
-            after = seen.last().copied();
-            if !page.more {
+            listed_ids.extend(page.rows.iter().map(|row| row.account));
+            after = listed_ids.last().copied();
+            if !page.has_more {
                 break;
             }
         }
-        assert_eq!(seen, ids);
+        assert_eq!(listed_ids, ids);
     }
 
     #[test]
     fn alias_pages_are_also_limited_by_bytes() {
         let mut replica = Replica::with_domain("a.org");
-        let many: Vec<_> = (0..900).map(|n| format!("u{n:0>60}@a.org")).collect();
-        for name in &many {
-            replica.add(name);
+        let addresses: Vec<_> = (0..900).map(|n| format!("u{n:0>60}@a.org")).collect();
+        for name in &addresses {
+            replica.add_account(name);
         }
-        let many: Vec<_> = many.iter().map(String::as_str).collect();
+        let addresses: Vec<_> = addresses.iter().map(String::as_str).collect();
         for n in 0..5 {
-            replica.alias(&format!("all{n}@a.org"), &many);
+            replica.add_alias(&format!("all{n}@a.org"), &addresses);
         }
         let after = None;
-        let Reply::Aliases(page) = replica.ask(&Request::Aliases { after, limit: 100 }) else {
+        let Reply::Aliases(page) = replica.query(&Request::Aliases { after, limit: 100 }) else {
             panic!("other")
         };
         assert!(
-            page.more && (1..5).contains(&page.rows.len()),
+            page.has_more && (1..5).contains(&page.rows.len()),
             "{} rows",
             page.rows.len()
         );
-        assert_eq!(page.rows[0].targets, address_targets(&many));
+        assert_eq!(page.rows[0].targets, address_targets(&addresses));
     }
 
     #[test]
     fn removed_accounts_are_listed_separately() {
         let mut replica = Replica::with_domain("a.org");
-        let account = replica.add("ann@a.org");
+        let account = replica.add_account("ann@a.org");
         let group = replica.account(account).group;
         replica.apply_ok(RemoveAccount { account });
         let (after, limit) = (None, 0);
-        let Reply::Removed(page) = replica.ask(&Request::Removed { after, limit }) else {
+        let Reply::Removed(page) = replica.query(&Request::Removed { after, limit }) else {
             panic!("other")
         };
         assert_eq!((page.rows[0].account, page.rows[0].record.group), (account, group));
-        let Reply::Accounts(page) = replica.ask(&Request::Accounts { after, limit }) else {
+        let Reply::Accounts(page) = replica.query(&Request::Accounts { after, limit }) else {
             panic!("other")
         };
-        assert!(page.rows.is_empty() && !page.more);
+        assert!(page.rows.is_empty() && !page.has_more);
     }
 }

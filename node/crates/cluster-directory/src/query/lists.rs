@@ -17,7 +17,7 @@ pub enum ListSelector {
     All,
     /// The list of one account; `None` for the site's list.
     #[n(1)]
-    Of(#[n(0)] Option<AccountId>),
+    Owner(#[n(0)] Option<AccountId>),
 }
 
 /// Rules, sorted by owner and pattern; the site's rules come first.
@@ -32,12 +32,16 @@ pub struct ListRules {
 /// A page of rules, with the change counter from the same view.
 pub(crate) type RulesPage = (u64, Page<(RuleName, ListRule)>);
 
-pub(super) fn rules(rows: &dyn Rows, which: ListSelector, after: Option<&RuleName>) -> Result<RulesPage, ShelfError> {
-    let table = match which {
+pub(super) fn rules(
+    rows: &dyn Rows,
+    selector: ListSelector,
+    after: Option<&RuleName>,
+) -> Result<RulesPage, ShelfError> {
+    let table = match selector {
         ListSelector::All => key::LIST_RULES.to_vec(),
-        ListSelector::Of(owner) => key::list(owner),
+        ListSelector::Owner(owner) => key::list(owner),
     };
-    let named = |row: &[u8], rule| Some((key::rule_of(row)?, rule));
-    let page = page(rows, &table, after.map(key::list_rule), u32::MAX, named)?;
+    let with_name = |row: &[u8], rule| Some((key::rule_of(row)?, rule));
+    let page = page(rows, &table, after.map(key::list_rule), u32::MAX, with_name)?;
     Ok((rows::lists_head(rows)?.changes, page))
 }

@@ -93,13 +93,13 @@ mod tests {
     #[test]
     fn a_full_address_or_a_bare_name_in_the_default_domain_logs_in() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
-        replica.domain("b.org");
-        let other = replica.active("ann@b.org");
+        let ann = replica.add_active_account("ann@a.org");
+        replica.add_domain("b.org");
+        let other = replica.add_active_account("ann@b.org");
         replica.add_address(ann, "second@a.org");
         replica.apply_ok(AddDomainAlias {
             alias: domain("a.net"),
-            of: domain("a.org"),
+            target_domain: domain("a.org"),
         });
         for name in ["ann", "ANN", "ann@a.org", "Ann@A.ORG", "second", "ann@a.net"] {
             let record = replica.login(name).unwrap();
@@ -118,8 +118,8 @@ mod tests {
     #[test]
     fn aliases_subaddresses_and_invalid_names_cannot_log_in() {
         let mut replica = Replica::with_domain("a.org");
-        replica.active("ann@a.org");
-        replica.alias("all@a.org", &["ann@a.org"]);
+        replica.add_active_account("ann@a.org");
+        replica.add_alias("all@a.org", &["ann@a.org"]);
         for name in [
             "all@a.org",
             "ann+x@a.org",
@@ -138,7 +138,7 @@ mod tests {
     #[test]
     fn without_a_default_domain_only_full_addresses_log_in() {
         let mut replica = Replica::with_domain("a.org");
-        replica.active("ann@a.org");
+        replica.add_active_account("ann@a.org");
         let changes = vec![PolicyChange::DefaultDomain(None)];
         replica.apply_ok(SetPolicy { changes });
         assert_eq!(replica.login("ann"), None);

@@ -250,7 +250,7 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::Orders => Reply::Orders(certificates::orders(view)?),
         Request::CertificateRecords(after) => Reply::CertificateRecords(certificates::names(view, after.as_ref())?),
         Request::ListChanges => Reply::ListChanges(rows::lists_head(view)?.changes),
-        Request::ListRules(which, after) => Reply::ListRules(lists::rules(view, *which, after.as_ref())?),
+        Request::ListRules(selector, after) => Reply::ListRules(lists::rules(view, *selector, after.as_ref())?),
         Request::Topology => Reply::Topology(topology(view)?),
         Request::AuthorityKey => Reply::AuthorityKey(rows::authority_key(view)?),
         Request::Announcements => Reply::Announcements(rows::announcements(view)?.list),

@@ -63,14 +63,14 @@ pub struct Forward {
     pub forwarders: Vec<Forwarder>,
     /// The local part of `to` as an administrator wrote it, if that spelling has capitals.
     #[n(3)]
-    local: Option<String>,
+    cased_local_part: Option<String>,
 }
 
 impl Forward {
     /// The remote address in envelope form.
     #[must_use]
     pub fn mailbox(&self) -> Option<Mailbox> {
-        let local = self.local.as_deref().unwrap_or(self.to.local());
+        let local = self.cased_local_part.as_deref().unwrap_or(self.to.local());
         Mailbox::new(local.to_owned(), Host::Domain(self.to.domain().clone()))
     }
 }
@@ -88,10 +88,10 @@ pub struct Route {
 
 impl From<Vec<Recipient>> for Route {
     fn from(accounts: Vec<Recipient>) -> Self {
-        let elsewhere = Vec::new();
+        let no_remote = Vec::new();
         Self {
             accounts,
-            remote: elsewhere,
+            remote: no_remote,
         }
     }
 }
@@ -120,7 +120,7 @@ pub(crate) enum Resolution {
     /// The address leads to the postmaster, and no account is active yet.
     #[n(6)]
     NoPostmaster,
-    /// Some recipients are remote. From [`mail_model::Level::MAIL_OUT`] on.
+    /// Some recipients are remote. From [`mail_model::Level::OUTBOUND_MAIL`] on.
     #[n(7)]
     WithRemote(#[n(0)] Route),
 }
@@ -128,14 +128,16 @@ pub(crate) enum Resolution {
 impl Resolution {
     /// Strips the fields that the directory does not send at `level`.
     pub(super) fn for_level(mut self, level: Level) -> Self {
-        let (accounts, elsewhere) = match &mut self {
+        let (accounts, remote_recipients) = match &mut self {
             _ if level >= Level::FORWARDING => return self,
             Self::Found(accounts) => (accounts, &mut [][..]),
             Self::WithRemote(route) => (&mut route.accounts, &mut route.remote[..]),
             _ => return self,
         };
-        accounts.iter_mut().for_each(|to| to.forwarders.clear());
-        elsewhere.iter_mut().for_each(|to| to.forwarders.clear());
+        accounts.iter_mut().for_each(|recipient| recipient.forwarders.clear());
+        remote_recipients
+            .iter_mut()
+            .for_each(|recipient| recipient.forwarders.clear());
         self
     }
 
@@ -223,7 +225,7 @@ fn resolve_postmaster_rule(
 ) -> Result<Resolution, ShelfError> {
     let mut targets = Vec::new();
     targets.extend(rows::policy(rows)?.postmaster);
-    targets.extend(first_active(rows)?.map(Target::Account));
+    targets.extend(first_active_account(rows)?.map(Target::Account));
     for target in targets {
         let Some(address) = address
             .cloned()
@@ -257,41 +259,41 @@ fn address_of(rows: &dyn Rows, target: &Target) -> Result<Option<Address>, Shelf
 }
 
 /// The active account with the lowest id. Tombstones are in another table, so few rows are read.
-fn first_active(rows: &dyn Rows) -> Result<Option<AccountId>, ShelfError> {
+fn first_active_account(rows: &dyn Rows) -> Result<Option<AccountId>, ShelfError> {
     use std::ops::ControlFlow::{Break, Continue};
-    let mut found = Ok(None);
+    let mut result = Ok(None);
     rows.scan_rows(
         &KeyRange::prefix(key::ACCOUNTS),
         &mut |row, value| match rows::decode::<Account>(row, value) {
             Ok(account) if account.state == AccountState::Active => {
-                found = Ok(key::last_u64(row).map(AccountId));
+                result = Ok(key::last_u64(row).map(AccountId));
                 Break(())
             }
             Ok(_) => Continue(()),
             Err(error) => {
-                found = Err(error);
+                result = Err(error);
                 Break(())
             }
         },
     )?;
-    found
+    result
 }
 
 fn exists(rows: &dyn Rows, address: &Address) -> Result<bool, ShelfError> {
     Ok(rows::owner(rows, address)?.is_some() || rows::alias(rows, address)?.is_some())
 }
 
-fn expand(rows: &dyn Rows, from: Match) -> Result<Resolution, ShelfError> {
+fn expand(rows: &dyn Rows, matched: Match) -> Result<Resolution, ShelfError> {
     let default_quota = rows::policy(rows)?.default_quota_bytes;
     let mut recipients = Vec::new();
     let (mut not_ready, mut disabled) = (false, false);
-    let mut walk = Walk::from(&from.target);
+    let mut walk = Traversal::from(&matched.target);
     while let Some(id) = walk.next_account(rows)? {
         let Some(account) = rows::account(rows, id)? else {
             continue;
         };
-        let gets_mail = account.state != AccountState::Active || walk.forward(rows, id)?;
-        if walk.paths.next.contains_key(&Target::Account(id)) {
+        let gets_mail = account.state != AccountState::Active || walk.follow_forwarding(rows, id)?;
+        if walk.paths.successors.contains_key(&Target::Account(id)) {
             walk.paths.forwarding.insert(id, account.group);
         }
         match account.state {
@@ -302,8 +304,8 @@ fn expand(rows: &dyn Rows, from: Match) -> Result<Resolution, ShelfError> {
             AccountState::Active => recipients.push(Recipient {
                 account: id,
                 group: account.group,
-                address: from.address.clone(),
-                detail: from.detail.clone(),
+                address: matched.address.clone(),
+                detail: matched.detail.clone(),
                 quota_bytes: account.effective_quota(default_quota),
                 forwarders: Vec::new(),
             }),
@@ -311,26 +313,26 @@ fn expand(rows: &dyn Rows, from: Match) -> Result<Resolution, ShelfError> {
             AccountState::Disabled => disabled = true,
         }
     }
-    let forwarders = walk.paths.forwarders(&from.target);
-    let through = |target: Target| Vec::from_iter(forwarders.get(&target).into_iter().flatten().copied());
+    let forwarders = walk.paths.forwarders(&matched.target);
+    let forwarders_of = |target: Target| Vec::from_iter(forwarders.get(&target).into_iter().flatten().copied());
     for to in &mut recipients {
-        to.forwarders = through(Target::Account(to.account));
+        to.forwarders = forwarders_of(Target::Account(to.account));
     }
     let forward = |to: &Address| Forward {
         to: to.clone(),
-        local_address: from.address.clone(),
-        forwarders: through(Target::Remote(to.clone())),
-        local: walk.cased.get(to).cloned(),
+        local_address: matched.address.clone(),
+        forwarders: forwarders_of(Target::Remote(to.clone())),
+        cased_local_part: walk.cased_local_parts.get(to).cloned(),
     };
-    let elsewhere: Vec<_> = walk.remote.iter().map(forward).collect();
+    let remote_recipients: Vec<_> = walk.remote.iter().map(forward).collect();
     Ok(
         match (walk.exceeded_limit, not_ready, recipients.is_empty(), disabled) {
-            _ if recipients.len() + elsewhere.len() > EXPANSION_RECIPIENTS_MAX => Resolution::TooManyTargets,
+            _ if recipients.len() + remote_recipients.len() > EXPANSION_RECIPIENTS_MAX => Resolution::TooManyTargets,
             (Some(_), ..) => Resolution::TooManyTargets,
             (None, true, ..) => Resolution::NotReady,
-            _ if !elsewhere.is_empty() => Resolution::WithRemote(Route {
+            _ if !remote_recipients.is_empty() => Resolution::WithRemote(Route {
                 accounts: recipients,
-                remote: elsewhere,
+                remote: remote_recipients,
             }),
             (None, false, false, _) => Resolution::Found(recipients),
             (None, false, true, true) => Resolution::Disabled,
@@ -340,15 +342,15 @@ fn expand(rows: &dyn Rows, from: Match) -> Result<Resolution, ShelfError> {
 }
 
 /// A traversal of aliases and forwardings, in the order in which they list their targets.
-struct Walk {
+struct Traversal {
     /// The stack of targets to visit, each with its alias depth.
     pending: Vec<(Target, usize)>,
     /// Visited targets, so that the traversal terminates even if there is a cycle.
-    seen: BTreeSet<Target>,
+    visited: BTreeSet<Target>,
     accounts: BTreeSet<AccountId>,
     remote: Vec<Address>,
     /// The local parts of the remote addresses that are written with capitals.
-    cased: BTreeMap<Address, String>,
+    cased_local_parts: BTreeMap<Address, String>,
     paths: Paths,
     /// The alias depth of the last visited target.
     depth: usize,
@@ -357,12 +359,12 @@ struct Walk {
     exceeded_limit: Option<(&'static str, usize)>,
 }
 
-impl Walk {
+impl Traversal {
     fn from(target: &Target) -> Self {
         Self {
-            seen: BTreeSet::from([target.uncased()]),
+            visited: BTreeSet::from([target.uncased()]),
             pending: vec![(target.uncased(), 0)],
-            cased: BTreeMap::new(),
+            cased_local_parts: BTreeMap::new(),
             paths: Paths::default(),
             accounts: BTreeSet::new(),
             remote: Vec::new(),
@@ -385,7 +387,7 @@ impl Walk {
                 Target::Account(id) => Some(*id),
                 Target::Address(address) => match rows::owner(rows, address)? {
                     Some(id) => {
-                        self.paths.next.insert(target, vec![Target::Account(id)]);
+                        self.paths.successors.insert(target, vec![Target::Account(id)]);
                         Some(id)
                     }
                     None => {
@@ -410,10 +412,10 @@ impl Walk {
     }
 
     /// Follows the forwarding of the last visited account. Returns whether the account itself also gets the mail.
-    fn forward(&mut self, rows: &dyn Rows, account: AccountId) -> Result<bool, ShelfError> {
-        let outward = rows::outbound_settings(rows, account)?;
-        let targets = Some(outward.forwarded_to).filter(|targets| !targets.is_empty());
-        let gets_mail = targets.is_none() || outward.keeps_copy;
+    fn follow_forwarding(&mut self, rows: &dyn Rows, account: AccountId) -> Result<bool, ShelfError> {
+        let settings = rows::outbound_settings(rows, account)?;
+        let targets = Some(settings.forwarded_to).filter(|targets| !targets.is_empty());
+        let gets_mail = targets.is_none() || settings.keeps_copy;
         self.follow(Target::Account(account), targets);
         Ok(gets_mail)
     }
@@ -438,14 +440,14 @@ impl Walk {
         }
         let next = Vec::from_iter(targets.iter().map(Target::uncased));
         for target in next.iter().rev() {
-            if self.seen.insert(target.clone()) {
+            if self.visited.insert(target.clone()) {
                 self.pending.push((target.clone(), self.depth + 1));
             }
         }
-        self.paths.next.insert(from, next);
+        self.paths.successors.insert(from, next);
         for target in targets {
             if let Target::RemoteCased(address, local) = target {
-                self.cased.entry(address).or_insert(local.into());
+                self.cased_local_parts.entry(address).or_insert(local.into());
             }
         }
     }
@@ -472,14 +474,14 @@ pub(crate) fn check_reachability(
     from: &Target,
     referrer: &Target,
 ) -> Result<Reachability, ShelfError> {
-    let mut walk = Walk::from(from);
+    let mut walk = Traversal::from(from);
     for (_, depth) in &mut walk.pending {
         *depth = 1;
     }
     while let Some(account) = walk.next_account(rows)? {
-        walk.forward(rows, account)?;
+        walk.follow_forwarding(rows, account)?;
     }
-    if walk.seen.contains(referrer) || matches!(referrer, Target::Account(id) if walk.accounts.contains(id)) {
+    if walk.visited.contains(referrer) || matches!(referrer, Target::Account(id) if walk.accounts.contains(id)) {
         return Ok(Reachability::Loop);
     }
     Ok(match walk.exceeded_limit {
@@ -500,9 +502,9 @@ mod tests {
     #[test]
     fn exact_address_takes_precedence_over_its_base_address() {
         let mut replica = Replica::with_domain("a.org");
-        let ann = replica.active("ann@a.org");
-        let odd = replica.active("ann+odd@a.org");
-        assert_eq!(replica.accounts_of("ann+odd@a.org"), [odd]);
+        let ann = replica.add_active_account("ann@a.org");
+        let subaddress_account = replica.add_active_account("ann+odd@a.org");
+        assert_eq!(replica.accounts_of("ann+odd@a.org"), [subaddress_account]);
         assert_eq!(replica.recipients("ann+odd@a.org")[0].detail, None);
         let recipient = &replica.recipients("ANN+even@A.org")[0];
         assert_eq!((recipient.account, recipient.detail.as_deref()), (ann, Some("even")));
@@ -512,8 +514,8 @@ mod tests {
     #[test]
     fn subaddress_detail_is_preserved_through_an_alias() {
         let mut replica = Replica::with_domain("a.org");
-        replica.active("ann@a.org");
-        replica.alias("team@a.org", &["ann@a.org"]);
+        replica.add_active_account("ann@a.org");
+        replica.add_alias("team@a.org", &["ann@a.org"]);
         let recipient = &replica.recipients("team+news@a.org")[0];
         assert_eq!(recipient.detail.as_deref(), Some("news"));
         assert_eq!(recipient.address, address("team@a.org"));
@@ -522,9 +524,9 @@ mod tests {
     #[test]
     fn account_being_created_defers_the_whole_alias() {
         let mut replica = Replica::with_domain("a.org");
-        replica.active("ann@a.org");
-        replica.add("bob@a.org");
-        replica.alias("both@a.org", &["ann@a.org", "bob@a.org"]);
+        replica.add_active_account("ann@a.org");
+        replica.add_account("bob@a.org");
+        replica.add_alias("both@a.org", &["ann@a.org", "bob@a.org"]);
         assert_eq!(replica.resolve("both@a.org"), Resolution::NotReady);
     }
 
@@ -532,9 +534,9 @@ mod tests {
     fn bare_postmaster_resolves_with_the_accounts_own_address() {
         let mut replica = Replica::with_domain("a.org");
         assert_eq!(replica.resolve_postmaster(), Resolution::NoPostmaster);
-        replica.add("early@a.org");
+        replica.add_account("early@a.org");
         assert_eq!(replica.resolve_postmaster(), Resolution::NoPostmaster);
-        let ann = replica.active("ann@a.org");
+        let ann = replica.add_active_account("ann@a.org");
         let Resolution::Found(found) = replica.resolve_postmaster() else {
             panic!("nobody")
         };
@@ -548,29 +550,35 @@ mod tests {
         let mut names = Vec::new();
         for n in 0..2 * half {
             names.push(format!("u{n}@a.org"));
-            replica.active(&names[n]);
+            replica.add_active_account(&names[n]);
         }
         let names: Vec<_> = names.iter().map(String::as_str).collect();
-        replica.alias("left@a.org", &names[..half]);
-        replica.alias("right@a.org", &names[half..]);
-        replica.alias("all@a.org", &["left@a.org"]);
+        replica.add_alias("left@a.org", &names[..half]);
+        replica.add_alias("right@a.org", &names[half..]);
+        replica.add_alias("all@a.org", &["left@a.org"]);
         assert_eq!(replica.accounts_of("all@a.org").len(), half);
-        replica.alias("all@a.org", &["right@a.org"]);
+        replica.add_alias("all@a.org", &["right@a.org"]);
         assert_eq!(replica.resolve("all@a.org"), Resolution::TooManyTargets);
     }
 
     #[test]
     fn bare_postmaster_follows_the_postmaster_address() {
         let mut replica = Replica::with_domain("a.org");
-        let (first, bob) = (replica.active("first@a.org"), replica.active("bob@a.org"));
-        replica.alias("postmaster@a.org", &["bob@a.org"]);
-        let at = |replica: &Replica, level| postmaster(&replica.view(), level).unwrap();
+        let (first, bob) = (
+            replica.add_active_account("first@a.org"),
+            replica.add_active_account("bob@a.org"),
+        );
+        replica.add_alias("postmaster@a.org", &["bob@a.org"]);
+        let postmaster_at = |replica: &Replica, level| postmaster(&replica.view(), level).unwrap();
         let is_first = |resolution| matches!(resolution, Resolution::Found(found) if found[0].account == first);
         // Older nodes give this answer, and all nodes have to agree.
-        assert!(is_first(at(&replica, Level::BACKUP)));
-        assert_eq!(at(&replica, Level::FORWARDING), replica.resolve("postmaster@a.org"));
+        assert!(is_first(postmaster_at(&replica, Level::BACKUP)));
+        assert_eq!(
+            postmaster_at(&replica, Level::FORWARDING),
+            replica.resolve("postmaster@a.org")
+        );
         assert_eq!(replica.accounts_of("postmaster@a.org"), [bob]);
         replica.apply_ok(crate::DisableAccount { account: bob });
-        assert!(is_first(at(&replica, Level::FORWARDING)));
+        assert!(is_first(postmaster_at(&replica, Level::FORWARDING)));
     }
 }

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use mail_model::{GroupId, Level, NodeId, RaiseLevelError, ReplicaId, ShelfId, may_raise};
 use minicbor::{Decode, Encode};
 use placement::{Assignment, Drain, Rebalance, RetiredReplicaIds, Seats};
-use replication::{GivenUpReplicas, KeyRange, ReplicaPlace, ShelfError};
+use replication::{DirectoryRetiredReplicas, KeyRange, ReplicaPlace, ShelfError};
 
 use crate::key;
-use crate::limits::{FOUND_ROWS_MAX, NODES_EVER_MAX, REPLICAS_MAX, SHELVES_EVER_MAX};
+use crate::limits::{BOOTSTRAP_ROWS_MAX, LIFETIME_NODES_MAX, LIFETIME_SHELVES_MAX, REPLICAS_MAX};
 use crate::record::{self, Cluster, FloatingTerm, Group, Node, RemovedNode, RemovedShelf, Replica, Shelf};
 use crate::rows::{self, Rows};
 
@@ -79,7 +79,7 @@ pub struct Topology {
     pub seats: Seats,
     /// Retired replicas whose rows have been deleted.
     #[cbor(n(7), skip_if = "RetiredReplicaIds::is_empty")]
-    pub gone: RetiredReplicaIds,
+    pub deleted_replicas: RetiredReplicaIds,
     /// The current or most recent rebalance, from [`Level::GROWTH`] on.
     #[n(5)]
     pub rebalance: Option<Rebalance>,
@@ -121,18 +121,18 @@ impl Topology {
     /// The groups that have not adopted the cluster's level yet.
     #[must_use]
     pub fn groups_below_level(&self) -> Vec<GroupId> {
-        let behind = self.groups.iter().filter(|info| info.record.level < self.cluster.level);
-        behind.map(|info| info.id).collect()
+        let lagging_groups = self.groups.iter().filter(|info| info.record.level < self.cluster.level);
+        lagging_groups.map(|info| info.id).collect()
     }
 
     /// Whether the cluster may be raised to a level, see [`may_raise`].
     ///
     /// # Errors
     /// The reason, with the nodes and groups that block the raise.
-    pub fn may_raise(&self, to: Level) -> Result<(), RaiseLevelError> {
+    pub fn may_raise(&self, target: Level) -> Result<(), RaiseLevelError> {
         let nodes = self.nodes.iter().map(|info| (info.id, info.record.supported_level));
         let groups = self.groups.iter().map(|info| (info.id, info.record.level));
-        may_raise(self.cluster.level, nodes, groups, to)
+        may_raise(self.cluster.level, nodes, groups, target)
     }
 
     /// All replicas with their locations, in the form that placement uses.
@@ -162,12 +162,12 @@ impl Topology {
 
     /// The replicas that must never run again.
     #[must_use]
-    pub fn given_up(&self) -> GivenUpReplicas {
+    pub fn given_up(&self) -> DirectoryRetiredReplicas {
         let retired = self.replicas.iter().filter(|info| info.record.retired);
-        GivenUpReplicas {
+        DirectoryRetiredReplicas {
             recovered_ms: self.cluster.recovered_ms.unwrap_or(0),
             replicas: retired.map(|info| info.id).collect(),
-            deleted: self.gone.clone(),
+            deleted: self.deleted_replicas.clone(),
         }
     }
 }
@@ -177,27 +177,27 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
     let Some(cluster) = rows::cluster(rows)? else {
         return Ok(None);
     };
-    let nodes = table(rows, key::NODES, NODES_EVER_MAX, |row, record| {
+    let nodes = read_table(rows, key::NODES, LIFETIME_NODES_MAX, |row, record| {
         let id = NodeId(key::last_id(row)?);
         Some(NodeInfo { id, record })
     })?;
-    let shelves = table(rows, key::SHELVES, SHELVES_EVER_MAX, |row, record| {
+    let shelves = read_table(rows, key::SHELVES, LIFETIME_SHELVES_MAX, |row, record| {
         let id = ShelfId(key::last_id(row)?);
         Some(ShelfInfo { id, record })
     })?;
-    let groups = table(rows, key::GROUPS, FOUND_ROWS_MAX, |row, record| {
+    let groups = read_table(rows, key::GROUPS, BOOTSTRAP_ROWS_MAX, |row, record| {
         let id = GroupId(key::last_u32(row)?);
         Some(GroupInfo { id, record })
     })?;
-    let replicas = table(rows, key::REPLICAS, REPLICAS_MAX, |row, record| {
+    let replicas = read_table(rows, key::REPLICAS, REPLICAS_MAX, |row, record| {
         let id = ReplicaId(key::last_u64(row)?);
         Some(ReplicaInfo { id, record })
     })?;
-    let mut gone = RetiredReplicaIds::default();
-    for (first, last) in table(rows, key::DELETED_REPLICAS, usize::MAX, |row, last| {
+    let mut deleted_ids = RetiredReplicaIds::default();
+    for (first, last) in read_table(rows, key::DELETED_REPLICAS, usize::MAX, |row, last| {
         Some((key::last_u64(row)?, last))
     })? {
-        gone.add(first, last);
+        deleted_ids.add(first, last);
     }
     Ok(Some(Topology {
         cluster,
@@ -206,16 +206,16 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
         groups,
         replicas,
         seats: rows::seats(rows)?,
-        gone,
+        deleted_replicas: deleted_ids,
         rebalance: rows::read(rows, key::REBALANCE)?,
-        removed_nodes: table(rows, key::REMOVED_NODES, NODES_EVER_MAX, |_, node| Some(node))?,
-        removed_shelves: table(rows, key::REMOVED_SHELVES, SHELVES_EVER_MAX, |_, shelf| Some(shelf))?,
+        removed_nodes: read_table(rows, key::REMOVED_NODES, LIFETIME_NODES_MAX, |_, node| Some(node))?,
+        removed_shelves: read_table(rows, key::REMOVED_SHELVES, LIFETIME_SHELVES_MAX, |_, shelf| Some(shelf))?,
         machine_changes: rows::read(rows, key::MACHINE_CHANGES)?,
         floating_term: rows::read(rows, key::FLOATING_TERM)?,
     }))
 }
 
-fn table<T, S>(
+fn read_table<T, S>(
     rows: &dyn Rows,
     table: &[u8],
     limit: usize,
@@ -224,10 +224,10 @@ fn table<T, S>(
 where
     T: for<'b> Decode<'b, ()>,
 {
-    let found = rows::list(rows, &KeyRange::prefix(table), limit)?;
-    let infos = found.into_iter().map(|(row, record)| {
+    let records = rows::list(rows, &KeyRange::prefix(table), limit)?;
+    let infos = records.into_iter().map(|(row, record)| {
         let info = info(&row, record);
-        info.ok_or_else(|| record::damaged(&row, "key of another shape"))
+        info.ok_or_else(|| record::damaged_row_error(&row, "key of another shape"))
     });
     infos.collect()
 }
@@ -239,11 +239,11 @@ mod tests {
 
     #[test]
     fn topology_reflects_the_bootstrap_command() {
-        assert_eq!(Replica::new().ask(&Request::Topology), Reply::Topology(None));
+        assert_eq!(Replica::new().query(&Request::Topology), Reply::Topology(None));
         let topology = Replica::bootstrapped().topology();
-        let found = bootstrap_command();
-        assert_eq!(topology.cluster.id, found.cluster);
-        assert_eq!(topology.cluster.version, found.version);
+        let command = bootstrap_command();
+        assert_eq!(topology.cluster.id, command.cluster);
+        assert_eq!(topology.cluster.version, command.version);
         let nodes: Vec<_> = topology
             .nodes
             .iter()
@@ -251,23 +251,23 @@ mod tests {
             .collect();
         assert_eq!(
             nodes,
-            found
+            command
                 .nodes
                 .iter()
                 .map(|node| (node.id, node.name.clone()))
                 .collect::<Vec<_>>()
         );
-        let places: Vec<_> = topology
+        let placements: Vec<_> = topology
             .replicas
             .iter()
             .map(|info| (info.id, info.record.group, info.record.shelf))
             .collect();
-        let given: Vec<_> = found
+        let expected: Vec<_> = command
             .replicas
             .iter()
             .map(|new| (new.id, new.group, new.shelf))
             .collect();
-        assert_eq!(places, given);
+        assert_eq!(placements, expected);
         assert!(topology.groups.iter().all(|group| group.record.accounts == 0));
     }
 }

@@ -65,7 +65,7 @@ pub struct AppPassword {
     pub created_ms: u64,
     /// The log timestamp of the last login that a node has recorded, in milliseconds since 1970.
     #[n(4)]
-    pub used_ms: Option<u64>,
+    pub last_used_ms: Option<u64>,
 }
 
 /// An account that exists.
@@ -133,7 +133,7 @@ pub struct RemovedAccount {
     pub removed_ms: u64,
     /// The account's other former addresses.
     #[cbor(n(3), skip_if = "Vec::is_empty")]
-    pub more_addresses: Vec<Address>,
+    pub other_addresses: Vec<Address>,
     /// The account's quota, as [`Account::quota_bytes`].
     #[n(4)]
     pub quota_bytes: Option<u64>,
@@ -148,7 +148,7 @@ pub struct RemovedAccount {
 impl RemovedAccount {
     /// The account's former addresses, the primary one first.
     pub fn addresses(&self) -> impl Iterator<Item = &Address> {
-        self.address.iter().chain(&self.more_addresses)
+        self.address.iter().chain(&self.other_addresses)
     }
 }
 
@@ -181,20 +181,20 @@ mod tests {
             group: GroupId(3),
             address: Some(ann()),
             removed_ms: 7,
-            more_addresses: Vec::new(),
+            other_addresses: Vec::new(),
             quota_bytes: None,
             created_ms: None,
             is_erased: false,
         };
         golden::check(&removed, "0183038263616e6e63622e6307");
-        let whole = RemovedAccount {
-            more_addresses: vec![ann()],
+        let complete = RemovedAccount {
+            other_addresses: vec![ann()],
             quota_bytes: Some(5),
             created_ms: Some(6),
             is_erased: true,
             ..removed
         };
-        golden::check(&whole, "0187038263616e6e63622e6307818263616e6e63622e630506f5");
+        golden::check(&complete, "0187038263616e6e63622e6307818263616e6e63622e630506f5");
     }
 
     #[test]

@@ -14,7 +14,7 @@ pub enum Target {
     /// An account, whatever its addresses are.
     #[n(1)]
     Account(#[n(0)] AccountId),
-    /// An address at another site. Only aliases and forwardings may have such a target, from [`mail_model::Level::MAIL_OUT`] on.
+    /// An address at another site. Only aliases and forwardings may have such a target, from [`mail_model::Level::OUTBOUND_MAIL`] on.
     #[n(2)]
     Remote(#[n(0)] Address),
     /// A remote address with its local part as written, if that has capitals. Only the remote site may ignore the case (RFC 5321
@@ -38,14 +38,15 @@ impl Target {
 
     /// Adds this target to `targets`. If it is already there with different letter case, the new spelling replaces the old one.
     pub(crate) fn add_to(self, targets: &mut Vec<Self>) {
-        let is_same = |known: &&mut Self| match (&**known, &self) {
-            (Self::Remote(one) | Self::RemoteCased(one, _), Self::Remote(other) | Self::RemoteCased(other, _)) => {
-                one == other
-            }
-            (known, new) => known == new,
+        let is_same = |existing: &&mut Self| match (&**existing, &self) {
+            (
+                Self::Remote(address) | Self::RemoteCased(address, _),
+                Self::Remote(other) | Self::RemoteCased(other, _),
+            ) => address == other,
+            (existing, new) => existing == new,
         };
         match targets.iter_mut().find(is_same) {
-            Some(known) => *known = self,
+            Some(existing) => *existing = self,
             None => targets.push(self),
         }
     }

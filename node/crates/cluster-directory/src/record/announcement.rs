@@ -9,7 +9,7 @@ use minicbor::{Decode, Encode};
 pub(crate) struct Announcements {
     /// The last assigned number; 0 before the first.
     #[n(0)]
-    pub(crate) last: u64,
+    pub(crate) last_number: u64,
     #[n(1)]
     pub(crate) list: Vec<Announcement>,
 }

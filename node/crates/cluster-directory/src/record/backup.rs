@@ -11,7 +11,7 @@ use minicbor::{Decode, Encode};
 pub struct Backup {
     /// `None` while the cluster writes no backup.
     #[n(0)]
-    pub place: Option<BackupDestination>,
+    pub destination: Option<BackupDestination>,
     /// When the destination last changed. The rows of the groups belong to this epoch.
     #[n(1)]
     pub epoch_ms: u64,
@@ -31,7 +31,7 @@ pub struct BackupDestination {
     pub address: String,
     /// The sealing key and the credential, encrypted in the same way as private keys.
     #[cbor(n(1), with = "minicbor::bytes")]
-    pub wrapped: Vec<u8>,
+    pub wrapped_secrets: Vec<u8>,
 }
 
 /// The backup schedule.
@@ -75,7 +75,7 @@ pub struct GroupBackup {
     pub gap: Option<BackupGap>,
     /// The base snapshot that a node is writing now.
     #[n(4)]
-    pub running: Option<RunningBase>,
+    pub running_base: Option<RunningBase>,
     /// Why a node cannot archive the group.
     #[n(5)]
     pub error: Option<BackupError>,

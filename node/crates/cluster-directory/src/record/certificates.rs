@@ -1,4 +1,4 @@
-//! Certificates that the cluster orders by ACME, from [`mail_model::Level::ONE_NAME`] on. `docs/developer/acme.md` has the states.
+//! Certificates that the cluster orders by ACME, from [`mail_model::Level::SERVICE_ADDRESSES`] on. `docs/developer/acme.md` has the states.
 //!
 //! Every private key in here is encrypted with the secret [`super::SecretName::CertificateKeys`]. Times are milliseconds since
 //! 1970.
@@ -56,7 +56,7 @@ pub struct Order {
     pub key: Vec<u8>,
     /// The log timestamp of the order's last step.
     #[n(2)]
-    pub since_ms: u64,
+    pub last_step_ms: u64,
     /// The order's URL, once the CA has accepted the order.
     #[n(3)]
     pub url: Option<String>,
@@ -65,7 +65,7 @@ pub struct Order {
     pub challenges: Vec<Challenge>,
     /// The nodes that serve these challenges.
     #[n(5)]
-    pub holders: BTreeSet<NodeId>,
+    pub serving_nodes: BTreeSet<NodeId>,
 }
 
 /// How the cluster proves that it controls a name.
@@ -127,7 +127,7 @@ pub struct Certificate {
     pub renew_ms: u64,
     /// When the certificate expires.
     #[n(4)]
-    pub end_ms: u64,
+    pub expiry_ms: u64,
 }
 
 /// Why a name got no certificate.

@@ -1,11 +1,11 @@
-//! The keys that sign outgoing mail, from [`mail_model::Level::MAIL_OUT`] on. `docs/developer/dkim.md` has the states.
+//! The keys that sign outgoing mail, from [`mail_model::Level::OUTBOUND_MAIL`] on. `docs/developer/dkim.md` has the states.
 //!
 //! Each array of two has one entry for each algorithm: RSA first, then ed25519. Times are log timestamps, in milliseconds since
 //! 1970.
 
 use minicbor::{Decode, Encode};
 
-use crate::limits::DKIM_KEPT_MS;
+use crate::limits::DKIM_KEY_RETENTION_MS;
 
 /// The DKIM keys of the cluster. All domains share them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
@@ -39,7 +39,7 @@ pub struct DkimPair {
     pub keys: [DkimKey; 2],
     /// How many domains sign with each key.
     #[n(3)]
-    pub domains: [u64; 2],
+    pub domain_counts: [u64; 2],
     /// When a domain last stopped signing with one of the pair's keys.
     #[n(4)]
     pub last_unused_ms: Option<u64>,
@@ -53,7 +53,7 @@ pub struct DkimKey {
     pub public: Vec<u8>,
     /// The private key (PKCS #8), encrypted with the secret [`super::SecretName::CertificateKeys`].
     #[cbor(n(1), with = "minicbor::bytes")]
-    pub wrapped: Vec<u8>,
+    pub wrapped_private_key: Vec<u8>,
 }
 
 /// How the mail of one domain is signed.
@@ -71,13 +71,14 @@ impl DkimPair {
     /// The time from which no mail needs the pair's DNS records. `None` while a domain signs with the pair.
     #[must_use]
     pub fn withdrawable_at_ms(&self) -> Option<u64> {
-        let retained_until = |left_ms: u64| left_ms.saturating_add(DKIM_KEPT_MS);
-        (self.domains == [0; 2]).then(|| self.last_unused_ms.map_or(self.created_ms, retained_until))
+        let retained_until = |unused_since_ms: u64| unused_since_ms.saturating_add(DKIM_KEY_RETENTION_MS);
+        (self.domain_counts == [0; 2]).then(|| self.last_unused_ms.map_or(self.created_ms, retained_until))
     }
 
     /// Whether the pair may be withdrawn at `now_ms`.
     #[must_use]
     pub fn is_withdrawable(&self, now_ms: u64) -> bool {
-        self.withdrawable_at_ms().is_some_and(|free_ms| free_ms <= now_ms)
+        self.withdrawable_at_ms()
+            .is_some_and(|withdrawable_ms| withdrawable_ms <= now_ms)
     }
 }

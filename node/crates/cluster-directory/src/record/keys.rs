@@ -29,10 +29,10 @@ pub enum SecretName {
     #[n(0)]
     TicketKeys = 0,
     /// The keys that encrypt the private keys of ordered certificates, of the ACME account, and of DKIM. From
-    /// [`mail_model::Level::ONE_NAME`] on.
+    /// [`mail_model::Level::SERVICE_ADDRESSES`] on.
     #[n(1)]
     CertificateKeys = 1,
-    /// The keys that sign the rewritten senders of forwarded mail. From [`mail_model::Level::MAIL_OUT`] on.
+    /// The keys that sign the rewritten senders of forwarded mail. From [`mail_model::Level::OUTBOUND_MAIL`] on.
     #[n(2)]
     SrsKeys = 2,
 }

@@ -79,7 +79,7 @@ pub(super) fn decode<T: for<'b> Decode<'b, ()>>(bytes: &[u8]) -> Result<T, Strin
 /// replicas.
 ///
 /// The state machine does not know which shelf it runs on. The caller knows the shelf, and reports it.
-pub(super) fn damaged(key: &[u8], reason: impl std::fmt::Display) -> ShelfError {
+pub(super) fn damaged_row_error(key: &[u8], reason: impl std::fmt::Display) -> ShelfError {
     let label = ShelfLabel::new("of the directory", 0);
     let detail = format!("row {}: {reason}", key.escape_ascii());
     ShelfError::damage(&label, "read directory row", detail)
@@ -111,7 +111,7 @@ pub(super) mod golden {
     }
 
     #[test]
-    fn a_field_that_a_newer_program_added_is_skipped() {
+    fn field_added_by_a_newer_release_is_skipped() {
         let newer = [1, 0x83, 0x18, 0x40, 0x05, 0x07];
         #[derive(Debug, PartialEq, minicbor::Encode, minicbor::Decode)]
         struct Older {
@@ -120,7 +120,7 @@ pub(super) mod golden {
             #[n(1)]
             quota: Option<u64>,
         }
-        let read: Older = decode(&newer).unwrap();
-        assert_eq!((read.bytes, read.quota), (64, Some(5)));
+        let decoded: Older = decode(&newer).unwrap();
+        assert_eq!((decoded.bytes, decoded.quota), (64, Some(5)));
     }
 }

@@ -1,5 +1,5 @@
 //! Where the mail of an account is forwarded, and how much the account may send to other sites. From
-//! [`mail_model::Level::MAIL_OUT`] on.
+//! [`mail_model::Level::OUTBOUND_MAIL`] on.
 //!
 //! Invariant: the row exists only while its account exists, and only if a setting differs from the default.
 

@@ -1,4 +1,4 @@
-//! Where clients reach the cluster, from [`mail_model::Level::ONE_NAME`] on (DESIGN D27).
+//! Where clients reach the cluster, from [`mail_model::Level::SERVICE_ADDRESSES`] on (DESIGN D27).
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;

@@ -7,7 +7,7 @@ use std::fmt;
 use mail_model::{Address, Domain};
 use minicbor::{Decode, Encode};
 
-use crate::limits::{FOREIGN_FROM_RENEWED_MS, FOREIGN_FROMS_MAX};
+use crate::limits::{FOREIGN_FROM_RENEWAL_INTERVAL_MS, FOREIGN_FROMS_MAX};
 
 /// A send-as right. It is stored as text, so the address or domain need not exist in this cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -51,20 +51,21 @@ pub struct SendAsState {
     pub rights: Vec<SendAs>,
     /// The records, oldest first; one for each address.
     #[n(1)]
-    pub foreign: Vec<ForeignFrom>,
+    pub foreign_froms: Vec<ForeignFrom>,
 }
 
 impl SendAsState {
     /// Whether a record of `from` would be stored. No record is replaced on its first day, so one account causes few writes.
     #[must_use]
     pub fn should_record(&self, from: &str, now_ms: u64) -> bool {
-        self.index_to_replace(from)
-            .is_none_or(|at| now_ms.saturating_sub(self.foreign[at].recorded_ms) >= FOREIGN_FROM_RENEWED_MS)
+        self.index_to_replace(from).is_none_or(|index| {
+            now_ms.saturating_sub(self.foreign_froms[index].recorded_ms) >= FOREIGN_FROM_RENEWAL_INTERVAL_MS
+        })
     }
 
     /// The index of the record that a new record of `from` would replace.
     pub(crate) fn index_to_replace(&self, from: &str) -> Option<usize> {
-        let same = self.foreign.iter().position(|note| note.from == from);
-        same.or((self.foreign.len() >= FOREIGN_FROMS_MAX).then_some(0))
+        let existing_index = self.foreign_froms.iter().position(|record| record.from == from);
+        existing_index.or((self.foreign_froms.len() >= FOREIGN_FROMS_MAX).then_some(0))
     }
 }

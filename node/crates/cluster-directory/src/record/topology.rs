@@ -36,7 +36,7 @@ pub struct Cluster {
     pub level: Level,
     /// The first release that supports that level, see [`LevelMark::program`].
     #[cbor(n(8), skip_if = "String::is_empty")]
-    pub program: String,
+    pub release: String,
 }
 
 impl Cluster {
@@ -45,14 +45,21 @@ impl Cluster {
     pub fn level_mark(&self) -> LevelMark {
         LevelMark {
             level: self.level,
-            program: self.program.clone(),
+            release: self.release.clone(),
         }
     }
 
     /// The same cluster at another level.
     pub(crate) fn with_level(self, mark: LevelMark) -> Self {
-        let LevelMark { level, program } = mark;
-        Self { level, program, ..self }
+        let LevelMark {
+            level,
+            release: program,
+        } = mark;
+        Self {
+            level,
+            release: program,
+            ..self
+        }
     }
 }
 
@@ -76,16 +83,16 @@ pub struct Node {
     pub supported_level: Option<Level>,
     /// The release that the node ran at its last start, such as `0.1.0`.
     #[n(2)]
-    pub program: Option<String>,
+    pub release: Option<String>,
     /// For an initial node, `None` until it has registered the address, at [`Level::GROWTH`].
     #[n(3)]
     pub address: Option<NodeAddress>,
     /// The node's key; `None` until the node has registered it, at [`Level::NODE_KEYS`].
     #[n(4)]
     pub key: Option<NodeKey>,
-    /// The node's public endpoints; `None` until the node has registered them, at [`Level::ONE_NAME`].
+    /// The node's public endpoints; `None` until the node has registered them, at [`Level::SERVICE_ADDRESSES`].
     #[n(5)]
-    pub public: Option<PublicEndpoints>,
+    pub public_endpoints: Option<PublicEndpoints>,
 }
 
 impl Node {
@@ -94,10 +101,10 @@ impl Node {
         Self {
             name,
             supported_level: None,
-            program: None,
+            release: None,
             address: None,
             key: None,
-            public: None,
+            public_endpoints: None,
         }
     }
 }
@@ -207,7 +214,7 @@ mod tests {
             bootstrapped_ms: 5,
             recovered_ms: None,
             level: Level::FIRST,
-            program: String::new(),
+            release: String::new(),
         };
         golden::check(&cluster, "018650010101010101010101010101010101010102030405");
         let recovered = Cluster {
@@ -217,7 +224,7 @@ mod tests {
         golden::check(&recovered, "01875001010101010101010101010101010101010203040506");
         let mark = LevelMark {
             level: Level(7),
-            program: "r".to_owned(),
+            release: "r".to_owned(),
         };
         let raised = cluster.with_level(mark.clone());
         assert_eq!(raised.level_mark(), mark);
@@ -228,7 +235,7 @@ mod tests {
         golden::check(&Node::new(name.clone()), "0181616e");
         let announced = Node {
             supported_level: Some(Level::FIRST),
-            program: Some("r".to_owned()),
+            release: Some("r".to_owned()),
             ..Node::new(name.clone())
         };
         golden::check(&announced, "0183616e006172");

@@ -3,7 +3,7 @@
 use mail_model::{FlagSet, InternalDate, MailboxName};
 
 use crate::refusal::Parse;
-use crate::syntax::{Cursor, GivenName, LiteralMarker, Naming, read_date_time, read_flag_list, read_given_name};
+use crate::syntax::{Cursor, GivenName, LiteralMarker, NameUsage, read_date_time, read_flag_list, read_given_name};
 use crate::tag::Tag;
 
 /// The verb, in upper case.
@@ -38,7 +38,7 @@ pub struct AppendMessage {
 }
 
 /// What an announced literal of APPEND contains.
-pub(crate) enum Announced {
+pub(crate) enum AnnouncedLiteral {
     /// The literal is the name of the mailbox.
     MailboxName,
     /// The literal is the first message.
@@ -46,13 +46,13 @@ pub(crate) enum Announced {
 }
 
 /// Parses the arguments of APPEND up to the literal of `marker`, which ends the arguments.
-pub(crate) fn read_announced(cursor: &mut Cursor<'_>, marker: LiteralMarker) -> Parse<Announced> {
+pub(crate) fn read_announced(cursor: &mut Cursor<'_>, marker: LiteralMarker) -> Parse<AnnouncedLiteral> {
     cursor.space()?;
     if cursor.position() == marker.start {
-        return Ok(Announced::MailboxName);
+        return Ok(AnnouncedLiteral::MailboxName);
     }
-    let mailbox = read_given_name(cursor, Naming::New)?;
-    read_message(cursor, marker).map(|message| Announced::Message(mailbox, message))
+    let mailbox = read_given_name(cursor, NameUsage::New)?;
+    read_message(cursor, marker).map(|message| AnnouncedLiteral::Message(mailbox, message))
 }
 
 /// Parses `append-message` (RFC 3502 7) up to the literal of `marker`, which ends that production.

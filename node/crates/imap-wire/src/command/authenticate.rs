@@ -35,7 +35,7 @@ pub struct Authenticate {
     /// The name of the mechanism, in upper case.
     pub mechanism: String,
     /// The initial response, which answers an empty first challenge. `=` on the wire means an empty response.
-    pub initial: Option<AuthResponse>,
+    pub initial_response: Option<AuthResponse>,
 }
 
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Authenticate> {
@@ -57,7 +57,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Authenticate> {
     };
     Ok(Authenticate {
         mechanism: mechanism.to_ascii_uppercase(),
-        initial,
+        initial_response: initial,
     })
 }
 
@@ -91,13 +91,19 @@ mod tests {
     #[test]
     fn an_initial_response_may_be_missing_or_empty() {
         assert_eq!(read("AUTHENTICATE plain").mechanism, "PLAIN");
-        assert_eq!(read("AUTHENTICATE PLAIN").initial, None);
-        assert_eq!(read("AUTHENTICATE EXTERNAL =").initial, Some(AuthResponse(Vec::new())));
-        assert_eq!(read("AUTHENTICATE PLAIN AGEAYg==").initial.unwrap().expose(), b"\0a\0b");
+        assert_eq!(read("AUTHENTICATE PLAIN").initial_response, None);
+        assert_eq!(
+            read("AUTHENTICATE EXTERNAL =").initial_response,
+            Some(AuthResponse(Vec::new()))
+        );
+        assert_eq!(
+            read("AUTHENTICATE PLAIN AGEAYg==").initial_response.unwrap().expose(),
+            b"\0a\0b"
+        );
     }
 
     #[test]
-    fn what_is_no_base64_is_refused() {
+    fn invalid_base64_is_rejected() {
         for text in [
             "AUTHENTICATE PLAIN ***",
             "AUTHENTICATE PLAIN AGEAYg",
@@ -110,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn a_star_cancels() {
+    fn asterisk_cancels_the_exchange() {
         assert_eq!(read_auth_line(b"*"), Ok(None));
         assert_eq!(read_auth_line(b""), Ok(Some(AuthResponse(Vec::new()))));
         assert!(read_auth_line(b"**").is_err());

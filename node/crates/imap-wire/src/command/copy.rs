@@ -4,7 +4,7 @@ use mail_model::MailboxName;
 
 use super::Numbering;
 use crate::refusal::Parse;
-use crate::syntax::{Cursor, Naming, SequenceSet, read_mailbox, read_sequence_set};
+use crate::syntax::{Cursor, NameUsage, SequenceSet, read_mailbox, read_sequence_set};
 
 /// The arguments of COPY or MOVE.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,7 +20,7 @@ pub struct CopyCommand {
 pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<CopyCommand> {
     let set = read_sequence_set(cursor)?;
     cursor.space()?;
-    let mailbox = read_mailbox(cursor, Naming::New)?;
+    let mailbox = read_mailbox(cursor, NameUsage::New)?;
     Ok(CopyCommand {
         numbering,
         set,
@@ -34,7 +34,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn copy_and_move_come_with_and_without_uid() {
+    fn copy_and_move_parse_with_and_without_uid() {
         let Ok(Command::Copy(copy)) = read_for_test("COPY 2:4 Archive") else {
             panic!()
         };

@@ -12,7 +12,7 @@ mod tests {
     use super::super::{Command, read_for_test};
 
     #[test]
-    fn only_the_uid_form_has_a_set() {
+    fn only_uid_expunge_takes_a_sequence_set() {
         let Ok(Command::UidExpunge(set)) = read_for_test("UID EXPUNGE 3000:3002") else {
             panic!()
         };

@@ -196,11 +196,11 @@ fn read_item(cursor: &mut Cursor<'_>) -> Parse<FetchItem> {
         b"THREADID" => FetchItem::ThreadId,
         b"SAVEDATE" => FetchItem::SaveDate,
         b"PREVIEW" => read_preview(cursor),
-        b"RFC822" => older(SectionForm::Rfc822, false),
-        b"RFC822.PEEK" => older(SectionForm::Rfc822, true),
-        b"RFC822.HEADER" => older(SectionForm::Rfc822Header, true),
-        b"RFC822.TEXT" => older(SectionForm::Rfc822Text, false),
-        b"RFC822.TEXT.PEEK" => older(SectionForm::Rfc822Text, true),
+        b"RFC822" => rfc822_item(SectionForm::Rfc822, false),
+        b"RFC822.PEEK" => rfc822_item(SectionForm::Rfc822, true),
+        b"RFC822.HEADER" => rfc822_item(SectionForm::Rfc822Header, true),
+        b"RFC822.TEXT" => rfc822_item(SectionForm::Rfc822Text, false),
+        b"RFC822.TEXT.PEEK" => rfc822_item(SectionForm::Rfc822Text, true),
         _ => return Err(start.unexpected("a FETCH item")),
     };
     Ok(item)
@@ -208,9 +208,9 @@ fn read_item(cursor: &mut Cursor<'_>) -> Parse<FetchItem> {
 
 /// A list after PREVIEW may be the command's modifier list instead, so this function looks ahead.
 fn read_preview(cursor: &mut Cursor<'_>) -> FetchItem {
-    let mut ahead = cursor.clone();
-    if ahead.has_more() && ahead.nonempty_list(|cursor| cursor.one_of(&[("LAZY", ())])).is_ok() {
-        *cursor = ahead;
+    let mut lookahead = cursor.clone();
+    if lookahead.has_more() && lookahead.nonempty_list(|cursor| cursor.one_of(&[("LAZY", ())])).is_ok() {
+        *cursor = lookahead;
     }
     FetchItem::Preview
 }
@@ -236,7 +236,7 @@ fn read_body(cursor: &mut Cursor<'_>, form: SectionForm, peek: bool) -> Parse<Fe
 }
 
 /// Builds one of the RFC822 items of RFC 3501, or one of their PEEK variants from RFC 1730 (RFC 2062).
-fn older(form: SectionForm, peek: bool) -> FetchItem {
+fn rfc822_item(form: SectionForm, peek: bool) -> FetchItem {
     let text = match form {
         SectionForm::Body | SectionForm::Binary | SectionForm::Rfc822 => SectionText::Whole,
         SectionForm::Rfc822Header => SectionText::Header,
@@ -264,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn macros_stand_for_their_items() {
+    fn macros_expand_to_their_items() {
         use FetchItem::{Body, Envelope, Flags, InternalDate, Size};
         assert_eq!(read("FETCH 1 FAST").items, [Flags, InternalDate, Size]);
         assert_eq!(read("FETCH 1 all").items, [Flags, InternalDate, Size, Envelope]);
@@ -272,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn items_come_alone_or_listed_each_once() {
+    fn single_items_and_lists_parse_without_duplicates() {
         assert_eq!(read("UID FETCH 1:* uid").items, [FetchItem::Uid]);
         assert_eq!(
             read("FETCH 1 (UID FLAGS UID)").items,
@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn sections_say_whether_they_set_seen() {
+    fn only_non_peek_sections_set_seen() {
         for (item, sets_seen) in [
             ("BODY[]", true),
             ("BODY.PEEK[]<0.10>", false),
@@ -304,13 +304,13 @@ mod tests {
             panic!()
         };
         assert_eq!(
-            section.partial.map(|partial| (partial.first, partial.len.get())),
+            section.partial.map(|partial| (partial.offset, partial.len.get())),
             Some((5, 10))
         );
     }
 
     #[test]
-    fn broken_items_are_refused() {
+    fn malformed_items_are_rejected() {
         for text in [
             "FETCH 1",
             "FETCH 1 ()",
@@ -327,7 +327,7 @@ mod tests {
         ] {
             assert!(read_for_test(text).is_err(), "{text}");
         }
-        let many: Vec<String> = (1..=FETCH_ITEMS_MAX + 1).map(|n| format!("BODY[{n}]")).collect();
-        assert!(read_for_test(&format!("FETCH 1 ({})", many.join(" "))).is_err());
+        let too_many_items: Vec<String> = (1..=FETCH_ITEMS_MAX + 1).map(|n| format!("BODY[{n}]")).collect();
+        assert!(read_for_test(&format!("FETCH 1 ({})", too_many_items.join(" "))).is_err());
     }
 }

@@ -21,12 +21,12 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<IdPairs> {
         let field = cursor.string("a field")?;
         cursor.space()?;
         let value = cursor.nstring("a value")?;
-        let is_long = value.as_ref().is_some_and(|value| value.len() > ID_VALUE_BYTES_MAX);
-        if field.len() > ID_FIELD_BYTES_MAX || is_long {
+        let is_value_too_long = value.as_ref().is_some_and(|value| value.len() > ID_VALUE_BYTES_MAX);
+        if field.len() > ID_FIELD_BYTES_MAX || is_value_too_long {
             return Err(Refusal::bad("a field or value of ID is too long"));
         }
-        let text = |octets: &[u8]| String::from_utf8_lossy(octets).into_owned();
-        pairs.push((text(&field), value.as_deref().map(text)));
+        let to_text = |octets: &[u8]| String::from_utf8_lossy(octets).into_owned();
+        pairs.push((to_text(&field), value.as_deref().map(to_text)));
         cursor.skip_blanks();
     }
     Ok(IdPairs(pairs))
@@ -52,7 +52,7 @@ mod tests {
     }
 
     #[test]
-    fn too_much_or_half_is_refused() {
+    fn oversized_or_incomplete_id_is_rejected() {
         for text in [
             "ID",
             "ID (\"name\")",

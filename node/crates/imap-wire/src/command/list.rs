@@ -150,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reference_and_pattern_are_one() {
+    fn reference_is_prepended_to_the_pattern() {
         let Ok(Command::List(list)) = read_for_test("LIST Entw&APw-rfe/ %]*") else {
             panic!("a list")
         };
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_always_returned_may_be_asked_for() {
+    fn return_options_that_are_always_on_are_accepted() {
         let plain = read_for_test("LIST \"\" %").unwrap();
         for options in ["(SPECIAL-USE)", "(children special-use)", "()"] {
             assert_eq!(read_for_test(&format!("LIST \"\" % RETURN {options}")).unwrap(), plain);
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn broken_patterns_are_refused() {
+    fn malformed_patterns_are_rejected() {
         for text in ["LIST \"\"", "LIST \"\" (", "LIST * *", "LIST \"\" * x"] {
             assert!(read_for_test(text).is_err(), "{text}");
         }

@@ -34,7 +34,7 @@ mod tests {
     use super::super::{Command, read_for_test};
 
     #[test]
-    fn name_and_password_come_in_any_form() {
+    fn name_and_password_accept_atoms_quoted_strings_and_literals() {
         for text in ["LOGIN ann x]y", "LOGIN \"ann\" \"x]y\"", "login {3}\r\nann {3+}\r\nx]y"] {
             let Ok(Command::Login(login)) = read_for_test(text) else {
                 panic!("{text}")
@@ -45,7 +45,7 @@ mod tests {
     }
 
     #[test]
-    fn half_a_login_is_refused() {
+    fn incomplete_login_is_rejected() {
         for text in [
             "LOGIN",
             "LOGIN ann",

@@ -11,7 +11,7 @@ use mail_model::{EntryName, InvalidEntryName, MailboxName};
 
 use crate::refusal::{Parse, Refusal};
 use crate::response::Code;
-use crate::syntax::{Cursor, Naming, read_mailbox};
+use crate::syntax::{Cursor, NameUsage, read_mailbox};
 
 /// The verb whose literals may be large, in upper case.
 pub(crate) const SET_VERB: &str = "SETMETADATA";
@@ -86,20 +86,20 @@ pub(super) fn read_set(cursor: &mut Cursor<'_>) -> Parse<SetMetadata> {
 
 /// Parses `mailbox SP`. The empty string denotes the server.
 fn read_owner(cursor: &mut Cursor<'_>) -> Parse<Option<MailboxName>> {
-    let mut ahead = cursor.clone();
-    let mailbox = if ahead.astring("a mailbox name")?.is_empty() {
-        *cursor = ahead;
+    let mut lookahead = cursor.clone();
+    let mailbox = if lookahead.astring("a mailbox name")?.is_empty() {
+        *cursor = lookahead;
         None
     } else {
-        Some(read_mailbox(cursor, Naming::Existing)?)
+        Some(read_mailbox(cursor, NameUsage::Existing)?)
     };
     cursor.space().map(|()| mailbox)
 }
 
 /// Parses `getmetadata-options SP`, if present. An option begins with a letter, and an entry name never does.
 fn read_options(cursor: &mut Cursor<'_>, request: &mut EntryRequest) -> Parse<()> {
-    let mut ahead = cursor.clone();
-    if ahead.open().is_err() || !ahead.peek().is_some_and(|byte| byte.is_ascii_alphabetic()) {
+    let mut lookahead = cursor.clone();
+    if lookahead.open().is_err() || !lookahead.peek().is_some_and(|byte| byte.is_ascii_alphabetic()) {
         return Ok(());
     }
     cursor.nonempty_list(|cursor| {

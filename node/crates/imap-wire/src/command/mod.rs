@@ -46,7 +46,7 @@ pub use metadata::{EntryRequest, GetMetadata, SetMetadata};
 pub use notify::{Events, Notify, SelectedEvents};
 pub use quota::QuotaCommand;
 pub use rename::Rename;
-pub use search::{Returns, Search};
+pub use search::{ReturnOptions, Search};
 pub use search_key::{FieldName, SearchKey};
 pub use section::{Partial, Section, SectionText};
 pub use select::{Qresync, Select};
@@ -57,7 +57,7 @@ pub use thread::Thread;
 pub use window::Window;
 
 use crate::refusal::{Parse, Refusal};
-use crate::syntax::{Cursor, Encoding, GivenName, Naming, SequenceSet, read_given_name, read_mailbox};
+use crate::syntax::{Cursor, Encoding, GivenName, NameUsage, SequenceSet, read_given_name, read_mailbox};
 use crate::tag::Tag;
 
 /// A command with its tag.
@@ -198,7 +198,7 @@ impl Command {
 }
 
 /// The tag and verb of a command, and a cursor at the start of its arguments.
-pub(crate) struct Head<'a> {
+pub(crate) struct CommandHead<'a> {
     pub(crate) tag: Tag,
     pub(crate) verb: String,
     pub(crate) arguments: Cursor<'a>,
@@ -208,7 +208,7 @@ pub(crate) struct Head<'a> {
 ///
 /// # Errors
 /// Returns the tag, if it could be parsed, and the reason for the failure.
-pub(crate) fn read_head(bytes: &[u8], encoding: Encoding) -> Result<Head<'_>, (Option<Tag>, Refusal)> {
+pub(crate) fn read_head(bytes: &[u8], encoding: Encoding) -> Result<CommandHead<'_>, (Option<Tag>, Refusal)> {
     let mut cursor = Cursor::new(bytes);
     cursor.encoding = encoding;
     let tag = cursor
@@ -217,7 +217,7 @@ pub(crate) fn read_head(bytes: &[u8], encoding: Encoding) -> Result<Head<'_>, (O
     let tag = Tag::new(tag).ok_or_else(|| (None, Refusal::bad("this is no tag")))?;
     let verb = cursor.space().and_then(|()| cursor.atom("a command"));
     match verb {
-        Ok(verb) => Ok(Head {
+        Ok(verb) => Ok(CommandHead {
             tag,
             verb: verb.to_ascii_uppercase(),
             arguments: cursor,
@@ -248,16 +248,16 @@ pub(crate) fn read_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Comma
 }
 
 fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
-    let read: fn(&mut Cursor<'_>) -> Parse<Command> = match verb {
+    let parse: fn(&mut Cursor<'_>) -> Parse<Command> = match verb {
         "AUTHENTICATE" => |cursor| authenticate::read(cursor).map(Command::Authenticate),
         "LOGIN" => |cursor| login::read(cursor).map(Command::Login),
         "SELECT" => |cursor| select::read(cursor).map(Command::Select),
         "EXAMINE" => |cursor| select::read(cursor).map(Command::Examine),
         "CREATE" => |cursor| create::read(cursor).map(|(name, uses)| Command::Create(name, uses)),
-        "DELETE" => |cursor| read_given_name(cursor, Naming::Existing).map(Command::Delete),
+        "DELETE" => |cursor| read_given_name(cursor, NameUsage::Existing).map(Command::Delete),
         "RENAME" => |cursor| rename::read(cursor).map(Command::Rename),
-        "SUBSCRIBE" => |cursor| read_mailbox(cursor, Naming::New).map(Command::Subscribe),
-        "UNSUBSCRIBE" => |cursor| read_mailbox(cursor, Naming::Existing).map(Command::Unsubscribe),
+        "SUBSCRIBE" => |cursor| read_mailbox(cursor, NameUsage::New).map(Command::Subscribe),
+        "UNSUBSCRIBE" => |cursor| read_mailbox(cursor, NameUsage::Existing).map(Command::Unsubscribe),
         "LIST" => |cursor| list::read_list(cursor).map(Command::List),
         "LSUB" => |cursor| list::read_lsub(cursor).map(Command::Lsub),
         "STATUS" => |cursor| status::read(cursor).map(Command::Status),
@@ -272,7 +272,7 @@ fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
         "THREAD" => |cursor| thread::read(cursor, Numbering::Sequence).map(Command::Thread),
         "GETQUOTA" => |cursor| quota::read_get(cursor).map(Command::Quota),
         "GETQUOTAROOT" => |cursor| {
-            read_mailbox(cursor, Naming::Existing)
+            read_mailbox(cursor, NameUsage::Existing)
                 .map(QuotaCommand::GetRoot)
                 .map(Command::Quota)
         },
@@ -285,13 +285,13 @@ fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
         _ => return Err(Refusal::bad("unknown command")),
     };
     cursor.space()?;
-    read(cursor)
+    parse(cursor)
 }
 
 /// Parses the command after `UID SP` (RFC 3501 6.4.8).
 fn read_uid(cursor: &mut Cursor<'_>) -> Parse<Command> {
     let verb = cursor.atom("a command")?.to_ascii_uppercase();
-    let read: fn(&mut Cursor<'_>) -> Parse<Command> = match verb.as_str() {
+    let parse: fn(&mut Cursor<'_>) -> Parse<Command> = match verb.as_str() {
         "SEARCH" => |cursor| search::read(cursor, Numbering::Uid).map(Command::Search),
         "FETCH" => |cursor| fetch::read(cursor, Numbering::Uid).map(Command::Fetch),
         "STORE" => |cursor| store::read(cursor, Numbering::Uid).map(Command::Store),
@@ -303,7 +303,7 @@ fn read_uid(cursor: &mut Cursor<'_>) -> Parse<Command> {
         _ => return Err(Refusal::bad("unknown command after UID")),
     };
     cursor.space()?;
-    read(cursor)
+    parse(cursor)
 }
 
 /// Reads a whole command in a test.
@@ -319,7 +319,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn superfluous_blanks_change_no_command() {
+    fn extra_spaces_do_not_change_the_parsed_command() {
         for plain in [
             "NOOP",
             "LOGIN a b",
@@ -342,8 +342,8 @@ mod tests {
             "LIST (SUBSCRIBED REMOTE) \"\" (a b) RETURN (STATUS (SIZE) CHILDREN)",
             "SEARCH CHARSET UTF-8 OR (SEEN) (NEW TO a) ALL",
         ] {
-            let wide = plain.replace(' ', "   ").replace('(', "( ").replace(')', " )") + " ";
-            assert_eq!(read_for_test(&wide), Ok(read_for_test(plain).unwrap()), "{wide}");
+            let padded = plain.replace(' ', "   ").replace('(', "( ").replace(')', " )") + " ";
+            assert_eq!(read_for_test(&padded), Ok(read_for_test(plain).unwrap()), "{padded}");
         }
     }
 }

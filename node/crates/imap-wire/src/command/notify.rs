@@ -6,7 +6,7 @@ use mail_model::MailboxName;
 
 use super::fetch::{self, FetchItem};
 use crate::refusal::{Parse, Refusal, RefusalKind};
-use crate::syntax::{Cursor, Naming, read_mailbox};
+use crate::syntax::{Cursor, NameUsage, read_mailbox};
 
 /// The arguments of NOTIFY SET. The default is NOTIFY NONE.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -18,7 +18,7 @@ pub struct Notify {
     /// `None` if the client wants no notifications for the selected mailbox.
     pub selected: Option<SelectedEvents>,
     /// The union of the events requested for all other mailboxes.
-    pub others: Events,
+    pub other_mailboxes: Events,
     /// ServerMetadataChange
     pub server_metadata: bool,
     /// Whether the command names an unsupported event, and so must be rejected with BADEVENT.
@@ -59,13 +59,13 @@ pub struct Events {
 }
 
 impl Events {
-    fn add(&mut self, more: Self) {
-        self.messages |= more.messages;
-        self.flags |= more.flags;
-        self.names |= more.names;
-        self.subscriptions |= more.subscriptions;
-        self.metadata |= more.metadata;
-        self.has_none |= more.has_none;
+    fn add(&mut self, other: Self) {
+        self.messages |= other.messages;
+        self.flags |= other.flags;
+        self.names |= other.names;
+        self.subscriptions |= other.subscriptions;
+        self.metadata |= other.metadata;
+        self.has_none |= other.has_none;
     }
 }
 
@@ -73,9 +73,9 @@ impl Notify {
     /// Returns the events of all event groups that cover `name`. NONE in a group excludes the name from all broader groups.
     #[must_use]
     pub fn events_of(&self, name: &MailboxName, is_inbox: bool, is_subscribed: bool) -> Events {
-        let upwards = std::iter::successors(Some(name.clone()), MailboxName::parent);
+        let ancestors = std::iter::successors(Some(name.clone()), MailboxName::parent);
         let narrowest_first = (self.mailboxes.get(name).into_iter())
-            .chain(upwards.filter_map(|top| self.subtrees.get(&top)))
+            .chain(ancestors.filter_map(|ancestor| self.subtrees.get(&ancestor)))
             .chain(is_inbox.then_some(&self.inboxes))
             .chain(is_subscribed.then_some(&self.subscribed))
             .chain([&self.personal]);
@@ -91,21 +91,24 @@ impl Notify {
 
     /// Whether an event group explicitly lists this name, or a subtree that contains it.
     #[must_use]
-    pub fn names(&self, name: &MailboxName) -> bool {
-        let mut upwards = std::iter::successors(Some(name.clone()), MailboxName::parent);
-        self.mailboxes.contains_key(name) || upwards.any(|top| self.subtrees.contains_key(&top))
+    pub fn lists_mailbox(&self, name: &MailboxName) -> bool {
+        let mut ancestors = std::iter::successors(Some(name.clone()), MailboxName::parent);
+        self.mailboxes.contains_key(name) || ancestors.any(|ancestor| self.subtrees.contains_key(&ancestor))
     }
 
     /// Whether the client asks for metadata changes.
     #[must_use]
     pub fn wants_metadata(&self) -> bool {
-        self.server_metadata || self.others.metadata
+        self.server_metadata || self.other_mailboxes.metadata
     }
 
     /// Whether the client asks for anything besides the messages of the selected mailbox.
     #[must_use]
-    pub fn wants_others(&self) -> bool {
-        self.others.messages || self.others.names || self.others.subscriptions || self.wants_metadata()
+    pub fn wants_other_mailboxes(&self) -> bool {
+        self.other_mailboxes.messages
+            || self.other_mailboxes.names
+            || self.other_mailboxes.subscriptions
+            || self.wants_metadata()
     }
 }
 
@@ -132,7 +135,7 @@ const FILTERS: [(&str, Filter); 7] = [
 
 /// The events of one group as parsed, before validation.
 #[derive(Default)]
-struct Written {
+struct ParsedGroup {
     /// Here `messages` means MessageNew only.
     events: Events,
     expunges: bool,
@@ -177,35 +180,35 @@ fn read_group(cursor: &mut Cursor<'_>, notify: &mut Notify) -> Parse<Filter> {
         }
         cursor.space()?;
     }
-    let mut written = Written::default();
+    let mut parsed = ParsedGroup::default();
     if cursor.eat_word("NONE") {
-        written.events.has_none = true;
+        parsed.events.has_none = true;
     } else {
-        cursor.nonempty_list(|cursor| read_event(cursor, &mut written))?;
+        cursor.nonempty_list(|cursor| read_event(cursor, &mut parsed))?;
     }
     cursor.close()?;
-    notify.has_unknown_event |= written.has_unknown;
-    if !written.has_unknown {
-        add_group(notify, filter, names, written)?;
+    notify.has_unknown_event |= parsed.has_unknown;
+    if !parsed.has_unknown {
+        add_group(notify, filter, names, parsed)?;
     }
     Ok(filter)
 }
 
-fn add_group(notify: &mut Notify, filter: Filter, names: Vec<MailboxName>, written: Written) -> Parse<()> {
-    let Written { events, items, .. } = written;
-    if events.messages != written.expunges || (events.flags && !events.messages) {
+fn add_group(notify: &mut Notify, filter: Filter, names: Vec<MailboxName>, parsed: ParsedGroup) -> Parse<()> {
+    let ParsedGroup { events, items, .. } = parsed;
+    if events.messages != parsed.expunges || (events.flags && !events.messages) {
         return Err(Refusal::bad(
             "MessageNew and MessageExpunge come together, and FlagChange needs both",
         ));
     }
-    let add_to = |named: &mut BTreeMap<MailboxName, Events>| {
+    let add_to = |events_by_name: &mut BTreeMap<MailboxName, Events>| {
         names
             .into_iter()
-            .for_each(|name| named.entry(name).or_default().add(events));
+            .for_each(|name| events_by_name.entry(name).or_default().add(events));
     };
     match filter {
         Filter::Selected | Filter::SelectedDelayed => {
-            if events.names || events.subscriptions || events.metadata || written.server_metadata {
+            if events.names || events.subscriptions || events.metadata || parsed.server_metadata {
                 return Err(Refusal::bad("the selected mailbox has events of messages only"));
             }
             notify.selected = events.messages.then_some(SelectedEvents {
@@ -222,37 +225,37 @@ fn add_group(notify: &mut Notify, filter: Filter, names: Vec<MailboxName>, writt
         Filter::Subtree => add_to(&mut notify.subtrees),
         Filter::Mailboxes => add_to(&mut notify.mailboxes),
     }
-    notify.others.add(events);
-    notify.server_metadata |= written.server_metadata;
+    notify.other_mailboxes.add(events);
+    notify.server_metadata |= parsed.server_metadata;
     Ok(())
 }
 
 /// Parses a mailbox name and adds it to `names`. Skips a string that is not a valid mailbox name, such as `*`.
 fn add_name(cursor: &mut Cursor<'_>, names: &mut Vec<MailboxName>) -> Parse<()> {
-    match read_mailbox(cursor, Naming::Existing) {
+    match read_mailbox(cursor, NameUsage::Existing) {
         Err(refusal) if refusal.kind == RefusalKind::No => {}
-        read => names.push(read?),
+        result => names.push(result?),
     }
     Ok(())
 }
 
-fn read_event(cursor: &mut Cursor<'_>, written: &mut Written) -> Parse<()> {
+fn read_event(cursor: &mut Cursor<'_>, parsed: &mut ParsedGroup) -> Parse<()> {
     match cursor.atom("an event")?.to_ascii_uppercase().as_str() {
         "MESSAGENEW" => {
-            written.events.messages = true;
-            let mut ahead = cursor.clone();
-            if ahead.has_more() && ahead.open().is_ok() {
-                written.items = fetch::read_list(&mut ahead)?;
-                *cursor = ahead;
+            parsed.events.messages = true;
+            let mut lookahead = cursor.clone();
+            if lookahead.has_more() && lookahead.open().is_ok() {
+                parsed.items = fetch::read_list(&mut lookahead)?;
+                *cursor = lookahead;
             }
         }
-        "MESSAGEEXPUNGE" => written.expunges = true,
-        "FLAGCHANGE" => written.events.flags = true,
-        "MAILBOXNAME" => written.events.names = true,
-        "SUBSCRIPTIONCHANGE" => written.events.subscriptions = true,
-        "MAILBOXMETADATACHANGE" => written.events.metadata = true,
-        "SERVERMETADATACHANGE" => written.server_metadata = true,
-        _ => written.has_unknown = true,
+        "MESSAGEEXPUNGE" => parsed.expunges = true,
+        "FLAGCHANGE" => parsed.events.flags = true,
+        "MAILBOXNAME" => parsed.events.names = true,
+        "SUBSCRIPTIONCHANGE" => parsed.events.subscriptions = true,
+        "MAILBOXMETADATACHANGE" => parsed.events.metadata = true,
+        "SERVERMETADATACHANGE" => parsed.server_metadata = true,
+        _ => parsed.has_unknown = true,
     }
     Ok(())
 }

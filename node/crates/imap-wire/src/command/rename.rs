@@ -1,7 +1,7 @@
 //! RENAME (RFC 3501 6.3.5).
 
 use crate::refusal::Parse;
-use crate::syntax::{Cursor, GivenName, Naming, read_given_name};
+use crate::syntax::{Cursor, GivenName, NameUsage, read_given_name};
 
 /// The arguments of RENAME.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -13,9 +13,9 @@ pub struct Rename {
 }
 
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Rename> {
-    let from = read_given_name(cursor, Naming::Existing)?;
+    let from = read_given_name(cursor, NameUsage::Existing)?;
     cursor.space()?;
-    let to = read_given_name(cursor, Naming::New)?;
+    let to = read_given_name(cursor, NameUsage::New)?;
     Ok(Rename { from, to })
 }
 
@@ -25,7 +25,7 @@ mod tests {
     use crate::response::Code;
 
     #[test]
-    fn each_of_the_two_names_has_its_own_refusal() {
+    fn invalid_source_and_target_names_get_different_codes() {
         assert!(read_for_test("RENAME a/b \"c d\"").is_ok());
         assert_eq!(
             read_for_test("RENAME \"\" b").unwrap_err().code,

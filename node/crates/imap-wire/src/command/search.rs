@@ -12,14 +12,14 @@ pub struct Search {
     /// Whether the results are sequence numbers or UIDs.
     pub numbering: Numbering,
     /// The RETURN options. If present, the response is ESEARCH.
-    pub returns: Option<Returns>,
+    pub returns: Option<ReturnOptions>,
     /// The search criteria.
     pub key: SearchKey,
 }
 
 /// The options of RETURN: at least one, and not both ALL and PARTIAL.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Returns {
+pub struct ReturnOptions {
     /// MIN: the first result.
     pub min: bool,
     /// MAX: the last result.
@@ -34,7 +34,7 @@ pub struct Returns {
     pub save: bool,
 }
 
-impl Returns {
+impl ReturnOptions {
     /// Whether the client asks only for SAVE, and so gets no ESEARCH response.
     #[must_use]
     pub fn is_silent(self) -> bool {
@@ -43,13 +43,13 @@ impl Returns {
 
     /// Returns the results that SAVE stores and that MODSEQ covers (RFC 4731 3.2, RFC 5182 2.4, RFC 9394 3.2).
     #[must_use]
-    pub fn chosen<T: Copy>(self, results: &[T]) -> Vec<T> {
+    pub fn selected_results<T: Copy>(self, results: &[T]) -> Vec<T> {
         if self.all || self.count || self.is_silent() {
             return results.to_vec();
         }
         let first = results.first().filter(|_| self.min);
         let last = results.last().filter(|_| self.max);
-        let window = self.partial.map_or(&[][..], |window| window.of(results));
+        let window = self.partial.map_or(&[][..], |window| window.slice(results));
         first.into_iter().chain(window).chain(last).copied().collect()
     }
 }
@@ -69,7 +69,11 @@ pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Searc
 }
 
 /// Parses `charset SP search-key *(SP search-key)`, the last arguments of SORT and THREAD.
-pub(super) fn read_criteria(cursor: &mut Cursor<'_>, numbering: Numbering, returns: Option<Returns>) -> Parse<Search> {
+pub(super) fn read_criteria(
+    cursor: &mut Cursor<'_>,
+    numbering: Numbering,
+    returns: Option<ReturnOptions>,
+) -> Parse<Search> {
     read_charset(cursor, returns)?;
     let key = KeyReader::default().read_all(cursor, 0)?;
     Ok(Search {
@@ -80,12 +84,12 @@ pub(super) fn read_criteria(cursor: &mut Cursor<'_>, numbering: Numbering, retur
 }
 
 /// Parses `RETURN (…) SP`, if present.
-pub(super) fn read_returns(cursor: &mut Cursor<'_>) -> Parse<Option<Returns>> {
+pub(super) fn read_returns(cursor: &mut Cursor<'_>) -> Parse<Option<ReturnOptions>> {
     if !cursor.eat_word("RETURN ") {
         return Ok(None);
     }
     cursor.skip_blanks();
-    let mut returns = Returns::default();
+    let mut returns = ReturnOptions::default();
     let options = cursor.list(|cursor| {
         let start = cursor.clone();
         match cursor.atom("an option")?.to_ascii_uppercase().as_str() {
@@ -108,13 +112,13 @@ pub(super) fn read_returns(cursor: &mut Cursor<'_>) -> Parse<Option<Returns>> {
 }
 
 /// Parses `charset SP`. Search strings are always treated as UTF-8, which is a superset of US-ASCII.
-fn read_charset(cursor: &mut Cursor<'_>, returns: Option<Returns>) -> Parse<()> {
+fn read_charset(cursor: &mut Cursor<'_>, returns: Option<ReturnOptions>) -> Parse<()> {
     let charset = cursor.astring("a charset")?;
     if charset.eq_ignore_ascii_case(b"US-ASCII") || charset.eq_ignore_ascii_case(b"UTF-8") {
         return cursor.space();
     }
     Err(Refusal {
-        empties_saved: returns.is_some_and(|returns| returns.save),
+        clears_saved_result: returns.is_some_and(|returns| returns.save),
         ..Refusal::no(Code::BadCharset, "search strings are US-ASCII or UTF-8")
     })
 }
@@ -126,7 +130,7 @@ mod tests {
     use crate::refusal::RefusalKind;
 
     #[test]
-    fn charsets_other_than_two_are_refused_with_their_names() {
+    fn unsupported_charset_is_rejected_with_badcharset() {
         for text in [
             "SEARCH CHARSET utf-8 ALL",
             "UID SEARCH CHARSET \"US-ASCII\" ALL",
@@ -142,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn a_search_has_a_key() {
+    fn search_without_a_key_is_rejected() {
         for text in ["SEARCH", "SEARCH ", "SEARCH CHARSET UTF-8", "SEARCH CHARSET UTF-8 "] {
             assert!(read_for_test(text).is_err(), "{text}");
         }

@@ -101,12 +101,12 @@ impl SearchKey {
         self.any(|key| matches!(key, Self::Sequence(set) if !set.is_saved()))
     }
 
-    fn any(&self, is: fn(&Self) -> bool) -> bool {
+    fn any(&self, predicate: fn(&Self) -> bool) -> bool {
         match self {
-            Self::And(keys) => keys.iter().any(|key| key.any(is)),
-            Self::Or(one, other) => one.any(is) || other.any(is),
-            Self::Not(key) => key.any(is),
-            key => is(key),
+            Self::And(keys) => keys.iter().any(|key| key.any(predicate)),
+            Self::Or(left, right) => left.any(predicate) || right.any(predicate),
+            Self::Not(key) => key.any(predicate),
+            key => predicate(key),
         }
     }
 }
@@ -147,7 +147,7 @@ impl Eq for FieldName {}
 /// Reads keys and counts them.
 #[derive(Default)]
 pub(super) struct KeyReader {
-    keys: usize,
+    key_count: usize,
 }
 
 impl KeyReader {
@@ -165,8 +165,8 @@ impl KeyReader {
     }
 
     fn read(&mut self, cursor: &mut Cursor<'_>, depth: usize) -> Parse<SearchKey> {
-        self.keys += 1;
-        if self.keys > SEARCH_KEYS_MAX {
+        self.key_count += 1;
+        if self.key_count > SEARCH_KEYS_MAX {
             return Err(Refusal::bad(format!("SEARCH has at most {SEARCH_KEYS_MAX} keys")));
         }
         if depth > SEARCH_DEPTH_MAX {
@@ -195,10 +195,10 @@ impl KeyReader {
             }
             "OR" => {
                 cursor.space()?;
-                let one = self.read(cursor, depth + 1)?;
+                let left = self.read(cursor, depth + 1)?;
                 cursor.space()?;
-                let other = self.read(cursor, depth + 1)?;
-                Ok(SearchKey::Or(Box::new(one), Box::new(other)))
+                let right = self.read(cursor, depth + 1)?;
+                Ok(SearchKey::Or(Box::new(left), Box::new(right)))
             }
             _ => match plain_key(&name) {
                 Some(key) => Ok(key),
@@ -230,7 +230,7 @@ fn plain_key(name: &str) -> Option<SearchKey> {
 }
 
 fn read_key_with_argument(name: &str, cursor: &mut Cursor<'_>, start: &Cursor<'_>) -> Parse<SearchKey> {
-    let read: fn(&mut Cursor<'_>) -> Parse<SearchKey> = match name {
+    let parse: fn(&mut Cursor<'_>) -> Parse<SearchKey> = match name {
         "KEYWORD" => |cursor| read_keyword(cursor).map(SearchKey::HasKeyword),
         "UNKEYWORD" => |cursor| read_keyword(cursor).map(SearchKey::LacksKeyword),
         "BEFORE" => |cursor| read_date(cursor).map(SearchKey::Before),
@@ -261,7 +261,7 @@ fn read_key_with_argument(name: &str, cursor: &mut Cursor<'_>, start: &Cursor<'_
         _ => return Err(start.unexpected("a search key")),
     };
     cursor.space()?;
-    read(cursor)
+    parse(cursor)
 }
 
 /// Accepts non-ASCII atoms, because client libraries that never quote send UTF-8 words that way.
@@ -311,18 +311,22 @@ mod tests {
     }
 
     #[test]
-    fn keys_in_a_row_are_all_meant() {
+    fn consecutive_keys_are_combined_with_and() {
         let key = read("FLAGGED SINCE 1-Feb-1994 NOT FROM \"Smith\"").unwrap();
         let since = CalendarDate::new(1994, 2, 1).unwrap();
-        let not = SearchKey::Not(Box::new(SearchKey::From("Smith".to_owned())));
+        let negated = SearchKey::Not(Box::new(SearchKey::From("Smith".to_owned())));
         assert_eq!(
             key,
-            SearchKey::And(vec![SearchKey::Has(SystemFlags::FLAGGED), SearchKey::Since(since), not])
+            SearchKey::And(vec![
+                SearchKey::Has(SystemFlags::FLAGGED),
+                SearchKey::Since(since),
+                negated
+            ])
         );
     }
 
     #[test]
-    fn or_takes_two_and_parentheses_group() {
+    fn or_takes_two_keys_and_parentheses_group_keys() {
         let key = read("OR (SEEN DRAFT) UNSEEN").unwrap();
         let both = SearchKey::And(vec![
             SearchKey::Has(SystemFlags::SEEN),
@@ -335,7 +339,7 @@ mod tests {
     }
 
     #[test]
-    fn every_key_is_known() {
+    fn every_key_parses() {
         for text in [
             "ALL",
             "ANSWERED",
@@ -382,7 +386,7 @@ mod tests {
     }
 
     #[test]
-    fn broken_keys_are_refused() {
+    fn malformed_keys_are_rejected() {
         for text in [
             "",
             "NOTHING",
@@ -414,7 +418,7 @@ mod tests {
     }
 
     #[test]
-    fn depth_and_number_are_bounded() {
+    fn nesting_depth_and_key_count_are_limited() {
         let nested = |depth: usize| format!("{}ALL{}", "(".repeat(depth), ")".repeat(depth));
         assert!(read(&nested(SEARCH_DEPTH_MAX)).is_ok());
         assert!(read(&nested(SEARCH_DEPTH_MAX + 1)).is_err());

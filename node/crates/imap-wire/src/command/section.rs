@@ -45,7 +45,7 @@ impl Section {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Partial {
     /// Offset of the first octet, from 0. The response repeats it.
-    pub first: u64,
+    pub offset: u64,
     /// The maximum number of octets.
     pub len: NonZeroU64,
 }
@@ -126,7 +126,7 @@ pub(super) fn read_partial(cursor: &mut Cursor<'_>) -> Parse<Option<Partial>> {
     let len = NonZeroU64::new(cursor.number64("a number of octets")?).filter(|_| start.peek() != Some(b'0'));
     let len = len.ok_or_else(|| start.unexpected("a number of octets"))?;
     cursor.expect(b'>')?;
-    Ok(Some(Partial { first, len }))
+    Ok(Some(Partial { offset: first, len }))
 }
 
 #[cfg(test)]
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn broken_sections_are_refused() {
+    fn malformed_sections_are_rejected() {
         for text in [
             "[",
             "[MIME]",
@@ -189,9 +189,9 @@ mod tests {
     }
 
     #[test]
-    fn a_range_has_a_length_that_is_not_zero() {
+    fn partial_range_requires_a_nonzero_length() {
         let partial = read_partial(&mut Cursor::new(b"<0.2048>")).unwrap().unwrap();
-        assert_eq!((partial.first, partial.len.get()), (0, 2_048));
+        assert_eq!((partial.offset, partial.len.get()), (0, 2_048));
         for text in ["<0>", "<0.0>", "<.1>", "<0.1", "<-1.1>", "<18446744073709551616.1>"] {
             assert!(read_partial(&mut Cursor::new(text.as_bytes())).is_err(), "{text}");
         }

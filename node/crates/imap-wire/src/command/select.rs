@@ -3,7 +3,7 @@
 use mail_model::{ModSeq, UidValidity};
 
 use crate::refusal::{Parse, Refusal, RefusalKind};
-use crate::syntax::{Cursor, GivenName, Naming, SequenceSet, read_given_name, read_numbers};
+use crate::syntax::{Cursor, GivenName, NameUsage, SequenceSet, read_given_name, read_numbers};
 
 /// The arguments of SELECT or EXAMINE.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ pub struct Qresync {
 }
 
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Select> {
-    let mailbox = read_given_name(cursor, Naming::Existing).map_err(|refusal| Refusal {
+    let mailbox = read_given_name(cursor, NameUsage::Existing).map_err(|refusal| Refusal {
         closes_mailbox: refusal.kind == RefusalKind::No,
         ..refusal
     })?;

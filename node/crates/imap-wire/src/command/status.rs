@@ -3,7 +3,7 @@
 use mail_model::MailboxName;
 
 use crate::refusal::Parse;
-use crate::syntax::{Cursor, Naming, read_mailbox};
+use crate::syntax::{Cursor, NameUsage, read_mailbox};
 
 /// The arguments of STATUS.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,7 +77,7 @@ impl StatusItem {
 }
 
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<StatusCommand> {
-    let mailbox = read_mailbox(cursor, Naming::Existing)?;
+    let mailbox = read_mailbox(cursor, NameUsage::Existing)?;
     cursor.space()?;
     let items = read_items(cursor)?;
     Ok(StatusCommand { mailbox, items })
@@ -85,10 +85,10 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<StatusCommand> {
 
 /// Parses the parenthesized list of items.
 pub(super) fn read_items(cursor: &mut Cursor<'_>) -> Parse<Vec<StatusItem>> {
-    let known = StatusItem::ALL.map(|item| (item.name(), item));
+    let items_by_name = StatusItem::ALL.map(|item| (item.name(), item));
     let mut items = Vec::new();
     cursor.nonempty_list(|cursor| {
-        let item = cursor.one_of(&known)?;
+        let item = cursor.one_of(&items_by_name)?;
         if !items.contains(&item) {
             items.push(item);
         }
@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn items_come_once_and_in_order() {
+    fn items_are_deduplicated_and_keep_their_order() {
         let Ok(Command::Status(status)) = read_for_test("STATUS inbox (UNSEEN messages UNSEEN)") else {
             panic!()
         };
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn broken_items_are_refused() {
+    fn malformed_items_are_rejected() {
         for text in [
             "STATUS a",
             "STATUS a ()",

@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn broken_stores_are_refused() {
+    fn malformed_store_is_rejected() {
         for text in [
             "STORE 1 FLAGS",
             "STORE 1 FLAGS ",

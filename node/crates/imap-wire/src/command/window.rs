@@ -17,14 +17,17 @@ pub struct Window {
 impl Window {
     /// Returns the part of `results` that is within the range.
     #[must_use]
-    pub fn of<T>(self, results: &[T]) -> &[T] {
-        let [one, other] = self.ends.map(|end| end.get() as usize);
+    pub fn slice<T>(self, results: &[T]) -> &[T] {
+        let [first_end, second_end] = self.ends.map(|end| end.get() as usize);
         let len = results.len();
-        let (near, far) = ((one.min(other) - 1).min(len), one.max(other).min(len));
+        let (start, stop) = (
+            (first_end.min(second_end) - 1).min(len),
+            first_end.max(second_end).min(len),
+        );
         if self.from_end {
-            &results[len - far..len - near]
+            &results[len - stop..len - start]
         } else {
-            &results[near..far]
+            &results[start..stop]
         }
     }
 
@@ -32,12 +35,12 @@ impl Window {
     pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Self> {
         cursor.space()?;
         let from_end = cursor.eat(b'-');
-        let one = cursor.nz_number("the place of a result")?;
+        let first_end = cursor.nz_number("the place of a result")?;
         cursor.expect(b':')?;
         if from_end {
             cursor.expect(b'-')?;
         }
-        let ends = [one, cursor.nz_number("the place of a result")?];
+        let ends = [first_end, cursor.nz_number("the place of a result")?];
         Ok(Self { ends, from_end })
     }
 }

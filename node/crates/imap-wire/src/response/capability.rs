@@ -18,7 +18,7 @@ pub struct Capabilities {
     /// The names of the SASL mechanisms. Empty if this connection does not accept passwords.
     pub mechanisms: &'static [&'static str],
     /// Whether CREATE accepts special uses for this account.
-    pub create_uses: bool,
+    pub create_special_use: bool,
     /// Whether this account supports conditional STORE: CONDSTORE and QRESYNC.
     pub condstore: bool,
     /// Whether the account has METADATA.
@@ -29,19 +29,19 @@ pub struct Capabilities {
 
 /// The capabilities that are always advertised. Some clients read the capabilities only once, before they log in, and look for
 /// IDLE and ENABLE in that list.
-const ALWAYS: &str = " IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE";
-const NO_PASSWORDS: &str = " LOGINDISABLED";
-const AUTHENTICATED: &str = " NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE \
+const BASE_CAPABILITIES: &str = " IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE";
+const LOGIN_DISABLED_CAPABILITY: &str = " LOGINDISABLED";
+const AUTHENTICATED_CAPABILITIES: &str = " NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE \
     LIST-EXTENDED LIST-STATUS STATUS=SIZE QUOTA QUOTA=RES-STORAGE ESEARCH SEARCHRES PARTIAL WITHIN SORT SORT=DISPLAY ESORT \
     THREAD=ORDEREDSUBJECT THREAD=REFERENCES THREAD=REFS OBJECTID SAVEDATE PREVIEW BINARY COMPRESS=DEFLATE NOTIFY";
 
 /// Appends the names, each after a space.
 pub(super) fn put_capabilities(out: &mut BytesMut, capabilities: &Capabilities) {
-    out.put_slice(ALWAYS.as_bytes());
+    out.put_slice(BASE_CAPABILITIES.as_bytes());
     if capabilities.authenticated {
-        out.put_slice(AUTHENTICATED.as_bytes());
+        out.put_slice(AUTHENTICATED_CAPABILITIES.as_bytes());
         put(out, format_args!(" APPENDLIMIT={}", capabilities.append_limit.0));
-        if capabilities.create_uses {
+        if capabilities.create_special_use {
             out.put_slice(b" CREATE-SPECIAL-USE");
         }
         if capabilities.condstore {
@@ -56,7 +56,7 @@ pub(super) fn put_capabilities(out: &mut BytesMut, capabilities: &Capabilities) 
         out.put_slice(b" STARTTLS");
     }
     if capabilities.mechanisms.is_empty() {
-        out.put_slice(NO_PASSWORDS.as_bytes());
+        out.put_slice(LOGIN_DISABLED_CAPABILITY.as_bytes());
     }
     for mechanism in capabilities.mechanisms {
         put(out, format_args!(" AUTH={mechanism}"));
@@ -90,22 +90,22 @@ pub fn write_enabled(out: &mut BytesMut, enabled: Enable) {
 
 #[cfg(test)]
 mod tests {
-    use super::super::written;
+    use super::super::output_of;
     use super::*;
 
     #[test]
-    fn what_is_offered_follows_the_connection() {
+    fn advertised_capabilities_depend_on_connection_state() {
         let line = |authenticated, starttls, passwords| {
             let capabilities = Capabilities {
                 authenticated,
                 starttls,
                 mechanisms: if passwords { &["PLAIN", "LOGIN"] } else { &[] },
-                create_uses: false,
+                create_special_use: false,
                 condstore: false,
                 metadata: false,
                 append_limit: AppendLimit(1),
             };
-            written(|out| write_capability(out, &capabilities))
+            output_of(|out| write_capability(out, &capabilities))
         };
         assert_eq!(
             line(false, true, false),
@@ -115,10 +115,12 @@ mod tests {
             line(false, false, true),
             "* CAPABILITY IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE AUTH=PLAIN AUTH=LOGIN\r\n"
         );
-        let after = line(true, true, true);
+        let after_login = line(true, true, true);
         assert!(
-            after.contains(" UIDPLUS MULTIAPPEND ") && !after.contains("STARTTLS") && !after.contains("AUTH="),
-            "{after}"
+            after_login.contains(" UIDPLUS MULTIAPPEND ")
+                && !after_login.contains("STARTTLS")
+                && !after_login.contains("AUTH="),
+            "{after_login}"
         );
     }
 }

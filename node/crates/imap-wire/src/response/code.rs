@@ -23,7 +23,7 @@ pub enum Code<'a> {
         /// Known flags.
         flags: &'a FlagSet,
         /// Whether to include `\*`, which allows the client to create new keywords.
-        more: bool,
+        allows_new_keywords: bool,
     },
     /// The mailbox is selected read-only.
     ReadOnly,
@@ -168,7 +168,10 @@ impl Code<'_> {
         match self {
             Self::BadCharset => out.put_slice(b" (US-ASCII UTF-8)"),
             Self::Capability(capabilities) => put_capabilities(out, capabilities),
-            Self::PermanentFlags { flags, more } => {
+            Self::PermanentFlags {
+                flags,
+                allows_new_keywords: more,
+            } => {
                 out.put_u8(b' ');
                 put_flag_list(out, flags, more.then_some("\\*"));
             }
@@ -218,7 +221,7 @@ pub fn write_uid_set(out: &mut BytesMut, uids: &[Uid]) {
 
 #[cfg(test)]
 mod tests {
-    use super::super::written;
+    use super::super::output_of;
     use super::*;
     use mail_model::{Keyword, SystemFlags};
 
@@ -227,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn codes_with_arguments_are_written_as_their_rfcs_say() {
+    fn codes_with_arguments_match_their_rfc_syntax() {
         let validity = UidValidity::new(38_505).unwrap();
         let (from, to) = (uids(&[304, 319, 320]), uids(&[3_956, 3_957, 3_958]));
         let mut flags = FlagSet::from(SystemFlags::DELETED | SystemFlags::SEEN);
@@ -242,7 +245,7 @@ mod tests {
             (
                 Code::PermanentFlags {
                     flags: &flags,
-                    more: true,
+                    allows_new_keywords: true,
                 },
                 "[PERMANENTFLAGS (\\Deleted \\Seen $Junk \\*)]",
             ),
@@ -253,13 +256,13 @@ mod tests {
             (Code::TryCreate, "[TRYCREATE]"),
         ];
         for (code, expected) in cases {
-            assert_eq!(written(|out| code.write(out)), expected);
+            assert_eq!(output_of(|out| code.write(out)), expected);
         }
     }
 
     #[test]
     fn a_uid_set_keeps_its_order() {
-        let set = |numbers: &[u32]| written(|out| write_uid_set(out, &uids(numbers)));
+        let set = |numbers: &[u32]| output_of(|out| write_uid_set(out, &uids(numbers)));
         assert_eq!(set(&[9, 1, 2, 3, 2, u32::MAX]), "9,1:3,2,4294967295");
         assert_eq!(set(&[]), "");
     }

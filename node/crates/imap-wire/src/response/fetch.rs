@@ -32,7 +32,7 @@ impl FetchReply {
         Self { is_first: true }
     }
 
-    fn name(&mut self, out: &mut BytesMut, name: &str) {
+    fn put_item_name(&mut self, out: &mut BytesMut, name: &str) {
         if !self.is_first {
             out.put_u8(b' ');
         }
@@ -42,79 +42,79 @@ impl FetchReply {
 
     /// FLAGS. The session supplies `recent`, since only it knows whether the message is `\Recent`.
     pub fn flags(&mut self, out: &mut BytesMut, flags: &FlagSet, recent: bool) {
-        self.name(out, "FLAGS ");
+        self.put_item_name(out, "FLAGS ");
         put_flag_list(out, flags, recent.then_some("\\Recent"));
     }
 
     /// UID
     pub fn uid(&mut self, out: &mut BytesMut, uid: Uid) {
-        self.name(out, "UID ");
+        self.put_item_name(out, "UID ");
         put(out, format_args!("{uid}"));
     }
 
     /// INTERNALDATE
     pub fn internal_date(&mut self, out: &mut BytesMut, date: InternalDate) {
-        self.name(out, "INTERNALDATE ");
+        self.put_item_name(out, "INTERNALDATE ");
         write_date_time(out, date);
     }
 
     /// RFC822.SIZE, in octets.
     pub fn size(&mut self, out: &mut BytesMut, octets: u64) {
-        self.name(out, "RFC822.SIZE ");
+        self.put_item_name(out, "RFC822.SIZE ");
         put(out, format_args!("{octets}"));
     }
 
     /// ENVELOPE. `envelope` is already serialized, parentheses included.
     pub fn envelope(&mut self, out: &mut BytesMut, envelope: &[u8]) {
-        self.name(out, "ENVELOPE ");
+        self.put_item_name(out, "ENVELOPE ");
         out.put_slice(envelope);
     }
 
     /// BODY, the structure without extension data. `structure` is already serialized.
     pub fn body(&mut self, out: &mut BytesMut, structure: &[u8]) {
-        self.name(out, "BODY ");
+        self.put_item_name(out, "BODY ");
         out.put_slice(structure);
     }
 
     /// BODYSTRUCTURE. `structure` is already serialized.
     pub fn body_structure(&mut self, out: &mut BytesMut, structure: &[u8]) {
-        self.name(out, "BODYSTRUCTURE ");
+        self.put_item_name(out, "BODYSTRUCTURE ");
         out.put_slice(structure);
     }
 
     /// MODSEQ
     pub fn modseq(&mut self, out: &mut BytesMut, modseq: ModSeq) {
-        self.name(out, "MODSEQ ");
+        self.put_item_name(out, "MODSEQ ");
         put(out, format_args!("({modseq})"));
     }
 
     /// EMAILID
     pub fn email_id(&mut self, out: &mut BytesMut, id: EmailId) {
-        self.name(out, "EMAILID ");
+        self.put_item_name(out, "EMAILID ");
         put(out, format_args!("({id})"));
     }
 
     /// THREADID
     pub fn thread_id(&mut self, out: &mut BytesMut, id: ThreadId) {
-        self.name(out, "THREADID ");
+        self.put_item_name(out, "THREADID ");
         put(out, format_args!("({id})"));
     }
 
     /// SAVEDATE
     pub fn save_date(&mut self, out: &mut BytesMut, date: InternalDate) {
-        self.name(out, "SAVEDATE ");
+        self.put_item_name(out, "SAVEDATE ");
         write_date_time(out, date);
     }
 
     /// PREVIEW
     pub fn preview(&mut self, out: &mut BytesMut, text: &str) {
-        self.name(out, "PREVIEW ");
+        self.put_item_name(out, "PREVIEW ");
         write_string(out, text.as_bytes());
     }
 
     /// BINARY.SIZE, in octets.
     pub fn binary_size(&mut self, out: &mut BytesMut, section: &Section, octets: u64) {
-        self.name(out, "BINARY.SIZE[");
+        self.put_item_name(out, "BINARY.SIZE[");
         put_section(out, section);
         put(out, format_args!("] {octets}"));
     }
@@ -139,16 +139,16 @@ impl FetchReply {
 
     fn section_name(&mut self, out: &mut BytesMut, item: &SectionItem) {
         match item.form {
-            SectionForm::Rfc822 => return self.name(out, "RFC822"),
-            SectionForm::Rfc822Header => return self.name(out, "RFC822.HEADER"),
-            SectionForm::Rfc822Text => return self.name(out, "RFC822.TEXT"),
-            SectionForm::Body => self.name(out, "BODY["),
-            SectionForm::Binary => self.name(out, "BINARY["),
+            SectionForm::Rfc822 => return self.put_item_name(out, "RFC822"),
+            SectionForm::Rfc822Header => return self.put_item_name(out, "RFC822.HEADER"),
+            SectionForm::Rfc822Text => return self.put_item_name(out, "RFC822.TEXT"),
+            SectionForm::Body => self.put_item_name(out, "BODY["),
+            SectionForm::Binary => self.put_item_name(out, "BINARY["),
         }
         put_section(out, &item.section);
         out.put_u8(b']');
         if let Some(partial) = item.partial {
-            put(out, format_args!("<{}>", partial.first));
+            put(out, format_args!("<{}>", partial.offset));
         }
     }
 
@@ -159,8 +159,8 @@ impl FetchReply {
 }
 
 fn put_section(out: &mut BytesMut, section: &Section) {
-    for (at, number) in section.part.iter().enumerate() {
-        if at > 0 {
+    for (index, number) in section.part.iter().enumerate() {
+        if index > 0 {
             out.put_u8(b'.');
         }
         put(out, format_args!("{number}"));
@@ -177,8 +177,8 @@ fn put_section(out: &mut BytesMut, section: &Section) {
         out.put_u8(b'.');
     }
     out.put_slice(name.as_bytes());
-    for (at, field) in fields.iter().enumerate() {
-        if at > 0 {
+    for (index, field) in fields.iter().enumerate() {
+        if index > 0 {
             out.put_u8(b' ');
         }
         write_astring(out, field.as_str().as_bytes());
@@ -190,7 +190,7 @@ fn put_section(out: &mut BytesMut, section: &Section) {
 
 #[cfg(test)]
 mod tests {
-    use super::super::written;
+    use super::super::output_of;
     use super::*;
     use crate::command::{Command, FetchItem, read_for_test};
     use mail_model::SystemFlags;
@@ -206,8 +206,8 @@ mod tests {
     }
 
     #[test]
-    fn items_stand_in_one_list() {
-        let reply = written(|out| {
+    fn items_are_written_in_one_list() {
+        let reply = output_of(|out| {
             let mut reply = FetchReply::begin(out, SeqNum::MIN);
             reply.flags(out, &SystemFlags::SEEN.into(), true);
             reply.uid(out, Uid::MAX);
@@ -229,8 +229,8 @@ mod tests {
     }
 
     #[test]
-    fn a_section_is_named_as_it_was_asked_for() {
-        for (asked, answered) in [
+    fn section_name_echoes_the_request() {
+        for (requested, expected) in [
             ("BODY[]", "BODY[]"),
             ("BODY.PEEK[1.2.TEXT]", "BODY[1.2.TEXT]"),
             ("BODY[HEADER]", "BODY[HEADER]"),
@@ -244,12 +244,12 @@ mod tests {
             ("RFC822.HEADER", "RFC822.HEADER"),
             ("RFC822.TEXT", "RFC822.TEXT"),
         ] {
-            let reply = written(|out| {
+            let reply = output_of(|out| {
                 let mut reply = FetchReply::begin(out, SeqNum::MIN);
-                reply.section(out, &section(asked), 0);
+                reply.section(out, &section(requested), 0);
                 reply.finish(out);
             });
-            assert_eq!(reply, format!("* 1 FETCH ({answered} {{0}}\r\n)\r\n"), "{asked}");
+            assert_eq!(reply, format!("* 1 FETCH ({expected} {{0}}\r\n)\r\n"), "{requested}");
         }
     }
 }

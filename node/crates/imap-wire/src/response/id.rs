@@ -11,8 +11,8 @@ pub fn write_id(out: &mut BytesMut, pairs: &[(&str, &str)]) {
         return;
     }
     out.put_slice(b"* ID (");
-    for (at, (field, value)) in pairs.iter().enumerate() {
-        if at > 0 {
+    for (index, (field, value)) in pairs.iter().enumerate() {
+        if index > 0 {
             out.put_u8(b' ');
         }
         write_string(out, field.as_bytes());
@@ -24,15 +24,15 @@ pub fn write_id(out: &mut BytesMut, pairs: &[(&str, &str)]) {
 
 #[cfg(test)]
 mod tests {
-    use super::super::written;
+    use super::super::output_of;
     use super::*;
 
     #[test]
     fn pairs_are_strings() {
         assert_eq!(
-            written(|out| write_id(out, &[("name", "Holdfast"), ("x", "\"")])),
+            output_of(|out| write_id(out, &[("name", "Holdfast"), ("x", "\"")])),
             "* ID (\"name\" \"Holdfast\" \"x\" \"\\\"\")\r\n"
         );
-        assert_eq!(written(|out| write_id(out, &[])), "* ID NIL\r\n");
+        assert_eq!(output_of(|out| write_id(out, &[])), "* ID NIL\r\n");
     }
 }

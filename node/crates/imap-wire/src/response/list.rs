@@ -96,8 +96,8 @@ pub fn write_separator(out: &mut BytesMut, verb: &str) {
 
 fn put_head(out: &mut BytesMut, verb: &str, attributes: &[ListAttribute]) {
     put(out, format_args!("* {verb} ("));
-    for (at, attribute) in attributes.iter().enumerate() {
-        if at > 0 {
+    for (index, attribute) in attributes.iter().enumerate() {
+        if index > 0 {
             out.put_u8(b' ');
         }
         out.put_slice(attribute.name().as_bytes());
@@ -107,7 +107,7 @@ fn put_head(out: &mut BytesMut, verb: &str, attributes: &[ListAttribute]) {
 
 #[cfg(test)]
 mod tests {
-    use super::super::written;
+    use super::super::output_of;
     use super::*;
 
     #[test]
@@ -118,19 +118,19 @@ mod tests {
             ListAttribute::SpecialUse(SpecialUse::Sent),
         ];
         assert_eq!(
-            written(|out| write_list(out, &attributes, &name, Encoding::Ascii)),
+            output_of(|out| write_list(out, &attributes, &name, Encoding::Ascii)),
             "* LIST (\\HasNoChildren \\Sent) \"/\" Sent\r\n"
         );
         assert_eq!(
-            written(|out| write_lsub(out, &[ListAttribute::NoSelect], &name, Encoding::Ascii)),
+            output_of(|out| write_lsub(out, &[ListAttribute::NoSelect], &name, Encoding::Ascii)),
             "* LSUB (\\Noselect) \"/\" Sent\r\n"
         );
         assert_eq!(
-            written(|out| write_list(out, &[], &MailboxName::inbox(), Encoding::Ascii)),
+            output_of(|out| write_list(out, &[], &MailboxName::inbox(), Encoding::Ascii)),
             "* LIST () \"/\" INBOX\r\n"
         );
         assert_eq!(
-            written(|out| write_separator(out, "LIST")),
+            output_of(|out| write_separator(out, "LIST")),
             "* LIST (\\Noselect) \"/\" \"\"\r\n"
         );
     }

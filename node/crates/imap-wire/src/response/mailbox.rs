@@ -61,8 +61,8 @@ pub fn write_status(out: &mut BytesMut, name: &MailboxName, items: &[(StatusItem
     out.put_slice(b"* STATUS ");
     write_mailbox(out, name, encoding);
     out.put_slice(b" (");
-    for (at, (item, value)) in items.iter().enumerate() {
-        if at > 0 {
+    for (index, (item, value)) in items.iter().enumerate() {
+        if index > 0 {
             out.put_u8(b' ');
         }
         match value {
@@ -75,25 +75,25 @@ pub fn write_status(out: &mut BytesMut, name: &MailboxName, items: &[(StatusItem
 
 #[cfg(test)]
 mod tests {
-    use super::super::written;
+    use super::super::output_of;
     use super::*;
     use mail_model::SystemFlags;
 
     #[test]
-    fn data_of_a_mailbox_has_its_form() {
+    fn mailbox_responses_have_the_expected_syntax() {
         let name = MailboxName::new("a b").unwrap();
         let items = [(StatusItem::Messages, 231), (StatusItem::UidNext, 44_292)]
             .map(|(item, number)| (item, StatusValue::Number(number)));
         let cases = [
             (
-                written(|out| write_flags(out, &SystemFlags::SEEN.into())),
+                output_of(|out| write_flags(out, &SystemFlags::SEEN.into())),
                 "* FLAGS (\\Seen)\r\n",
             ),
-            (written(|out| write_exists(out, 23)), "* 23 EXISTS\r\n"),
-            (written(|out| write_recent(out, 0)), "* 0 RECENT\r\n"),
-            (written(|out| write_expunge(out, SeqNum::MIN)), "* 1 EXPUNGE\r\n"),
+            (output_of(|out| write_exists(out, 23)), "* 23 EXISTS\r\n"),
+            (output_of(|out| write_recent(out, 0)), "* 0 RECENT\r\n"),
+            (output_of(|out| write_expunge(out, SeqNum::MIN)), "* 1 EXPUNGE\r\n"),
             (
-                written(|out| write_status(out, &name, &items, Encoding::Ascii)),
+                output_of(|out| write_status(out, &name, &items, Encoding::Ascii)),
                 "* STATUS \"a b\" (MESSAGES 231 UIDNEXT 44292)\r\n",
             ),
         ];

@@ -18,8 +18,8 @@ pub fn write_metadata(
         return;
     }
     put_head(out, mailbox, encoding);
-    for (at, (name, value)) in entries.iter().enumerate() {
-        out.put_slice(if at == 0 { b" (" } else { b" " });
+    for (index, (name, value)) in entries.iter().enumerate() {
+        out.put_slice(if index == 0 { b" (" } else { b" " });
         write_astring(out, name.as_str().as_bytes());
         out.put_u8(b' ');
         match value {

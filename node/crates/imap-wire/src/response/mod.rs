@@ -38,7 +38,7 @@ pub use metadata::{write_changed_entries, write_metadata};
 pub use namespace::write_namespace;
 pub use object_id::MailboxObjectId;
 pub use quota::{QUOTA_ROOT, Storage, write_quota, write_quota_root};
-pub use search::Found;
+pub use search::SearchResults;
 pub use search::write_esearch;
 pub use search::write_search;
 pub use search::write_sort;
@@ -56,14 +56,14 @@ fn put_number(out: &mut BytesMut, number: impl Into<u64>) {
 
 /// Appends a `sequence-set` of `numbers` in the given order, writing consecutive ascending numbers as ranges.
 fn put_set<T: Copy>(out: &mut BytesMut, numbers: &[T], get: fn(T) -> u32) {
-    let runs = numbers.chunk_by(|one, other| get(*one).checked_add(1) == Some(get(*other)));
+    let runs = numbers.chunk_by(|previous, other| get(*previous).checked_add(1) == Some(get(*other)));
     put_ranges(out, runs.map(|run| get(run[0])..=get(run[run.len() - 1])));
 }
 
 /// Appends a `sequence-set` of `ranges`.
 fn put_ranges(out: &mut BytesMut, ranges: impl Iterator<Item = RangeInclusive<u32>>) {
-    for (at, range) in ranges.enumerate() {
-        if at > 0 {
+    for (index, range) in ranges.enumerate() {
+        if index > 0 {
             out.put_u8(b',');
         }
         match range.into_inner() {
@@ -80,24 +80,24 @@ fn put(out: &mut BytesMut, text: std::fmt::Arguments<'_>) {
 }
 
 /// Appends a flag list in parentheses. `extra_flag` is a flag that a `FlagSet` cannot hold: `\Recent` or `\*`.
-fn put_flag_list(out: &mut BytesMut, flags: &mail_model::FlagSet, more: Option<&str>) {
+fn put_flag_list(out: &mut BytesMut, flags: &mail_model::FlagSet, extra_flag: Option<&str>) {
     out.put_u8(b'(');
-    let first = out.len();
+    let list_start = out.len();
     let mut add = |name: &str| {
-        if out.len() > first {
+        if out.len() > list_start {
             out.put_u8(b' ');
         }
         out.put_slice(name.as_bytes());
     };
     flags.system.names().for_each(&mut add);
     flags.keywords.iter().for_each(|keyword| add(keyword.as_str()));
-    more.into_iter().for_each(add);
+    extra_flag.into_iter().for_each(add);
     out.put_u8(b')');
 }
 
 /// Returns the output of `write` as a string, for tests.
 #[cfg(test)]
-fn written(write: impl FnOnce(&mut BytesMut)) -> String {
+fn output_of(write: impl FnOnce(&mut BytesMut)) -> String {
     let mut out = BytesMut::new();
     write(&mut out);
     String::from_utf8_lossy(&out).into_owned()

@@ -13,11 +13,11 @@ pub fn write_namespace(out: &mut BytesMut) {
 
 #[cfg(test)]
 mod tests {
-    use super::super::written;
+    use super::super::output_of;
     use super::*;
 
     #[test]
-    fn there_is_one_namespace() {
-        assert_eq!(written(write_namespace), "* NAMESPACE ((\"\" \"/\")) NIL NIL\r\n");
+    fn only_the_personal_namespace_is_listed() {
+        assert_eq!(output_of(write_namespace), "* NAMESPACE ((\"\" \"/\")) NIL NIL\r\n");
     }
 }

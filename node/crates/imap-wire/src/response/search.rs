@@ -5,12 +5,12 @@ use mail_model::{ModSeq, ThreadToken};
 
 use super::string::write_string;
 use super::{put, put_number, put_set};
-use crate::command::{Numbering, Returns};
+use crate::command::{Numbering, ReturnOptions};
 use crate::tag::Tag;
 
 /// The result of SEARCH or SORT.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Found<'a> {
+pub struct SearchResults<'a> {
     /// Sequence numbers or UIDs, in response order.
     pub numbers: &'a [u32],
     /// The highest MODSEQ of the returned messages, if the search keys include MODSEQ (RFC 7162 3.1.6).
@@ -18,30 +18,36 @@ pub struct Found<'a> {
 }
 
 /// Appends SEARCH.
-pub fn write_search(out: &mut BytesMut, found: Found<'_>) {
-    put_plain(out, "SEARCH", found);
+pub fn write_search(out: &mut BytesMut, results: SearchResults<'_>) {
+    put_plain(out, "SEARCH", results);
 }
 
 /// Appends SORT.
-pub fn write_sort(out: &mut BytesMut, found: Found<'_>) {
-    put_plain(out, "SORT", found);
+pub fn write_sort(out: &mut BytesMut, results: SearchResults<'_>) {
+    put_plain(out, "SORT", results);
 }
 
-fn put_plain(out: &mut BytesMut, verb: &str, found: Found<'_>) {
+fn put_plain(out: &mut BytesMut, verb: &str, results: SearchResults<'_>) {
     put(out, format_args!("* {verb}"));
-    for number in found.numbers {
+    for number in results.numbers {
         out.put_u8(b' ');
         put_number(out, *number);
     }
-    if let Some(modseq) = found.modseq {
+    if let Some(modseq) = results.modseq {
         put(out, format_args!(" (MODSEQ {modseq})"));
     }
     out.put_slice(b"\r\n");
 }
 
 /// Appends ESEARCH with what `returns` asks for.
-pub fn write_esearch(out: &mut BytesMut, tag: &Tag, numbering: Numbering, returns: Returns, found: Found<'_>) {
-    let Found { numbers, modseq } = found;
+pub fn write_esearch(
+    out: &mut BytesMut,
+    tag: &Tag,
+    numbering: Numbering,
+    returns: ReturnOptions,
+    results: SearchResults<'_>,
+) {
+    let SearchResults { numbers, modseq } = results;
     out.put_slice(b"* ESEARCH (TAG ");
     write_string(out, tag.to_string().as_bytes());
     out.put_u8(b')');
@@ -60,7 +66,7 @@ pub fn write_esearch(out: &mut BytesMut, tag: &Tag, numbering: Numbering, return
     }
     if let Some(window) = returns.partial {
         put(out, format_args!(" PARTIAL ({window} "));
-        match window.of(numbers) {
+        match window.slice(numbers) {
             [] => out.put_slice(b"NIL"),
             numbers => put_set(out, numbers, u32::from),
         }

@@ -104,36 +104,39 @@ fn end_with_text(out: &mut BytesMut, code: Option<&Code<'_>>, text: &str) {
 
 #[cfg(test)]
 mod tests {
-    use super::super::written;
+    use super::super::output_of;
     use super::*;
     use crate::refusal::Refusal;
 
     #[test]
-    fn status_replies_have_their_form() {
+    fn status_replies_have_the_expected_syntax() {
         let tag = Tag::new(b"a1").unwrap();
         let cases = [
             (
-                written(|out| write_tagged(out, &tag, Status::Ok, Some(&Code::ReadWrite), "done")),
+                output_of(|out| write_tagged(out, &tag, Status::Ok, Some(&Code::ReadWrite), "done")),
                 "a1 OK [READ-WRITE] done\r\n",
             ),
             (
-                written(|out| write_untagged(out, Status::No, None, "full")),
+                output_of(|out| write_untagged(out, Status::No, None, "full")),
                 "* NO full\r\n",
             ),
             (
-                written(|out| write_bye(out, Some(&Code::Unavailable), "later")),
+                output_of(|out| write_bye(out, Some(&Code::Unavailable), "later")),
                 "* BYE [UNAVAILABLE] later\r\n",
             ),
-            (written(|out| write_greeting(out, None, "ready")), "* OK ready\r\n"),
-            (written(|out| write_continuation(out, "idling")), "+ idling\r\n"),
-            (written(|out| write_challenge(out, b"Username:")), "+ VXNlcm5hbWU6\r\n"),
-            (written(|out| write_challenge(out, b"")), "+ \r\n"),
+            (output_of(|out| write_greeting(out, None, "ready")), "* OK ready\r\n"),
+            (output_of(|out| write_continuation(out, "idling")), "+ idling\r\n"),
             (
-                written(|out| write_rejected(out, &Refusal::bad("what").of(None))),
+                output_of(|out| write_challenge(out, b"Username:")),
+                "+ VXNlcm5hbWU6\r\n",
+            ),
+            (output_of(|out| write_challenge(out, b"")), "+ \r\n"),
+            (
+                output_of(|out| write_rejected(out, &Refusal::bad("what").with_tag(None))),
                 "* BAD what\r\n",
             ),
             (
-                written(|out| write_rejected(out, &Refusal::no(Code::Cannot, "never").of(Some(tag.clone())))),
+                output_of(|out| write_rejected(out, &Refusal::no(Code::Cannot, "never").with_tag(Some(tag.clone())))),
                 "a1 NO [CANNOT] never\r\n",
             ),
         ];
@@ -145,13 +148,13 @@ mod tests {
     #[test]
     fn a_text_cannot_forge_a_reply() {
         assert_eq!(
-            written(|out| write_continuation(out, "x\r\na1 OK \u{e9}")),
+            output_of(|out| write_continuation(out, "x\r\na1 OK \u{e9}")),
             "+ x  a1 OK ?\r\n"
         );
         assert_eq!(
-            written(|out| write_untagged(out, Status::Ok, None, "[ALERT] boo")),
+            output_of(|out| write_untagged(out, Status::Ok, None, "[ALERT] boo")),
             "* OK .[ALERT] boo\r\n"
         );
-        assert_eq!(written(|out| write_untagged(out, Status::Ok, None, "")), "* OK .\r\n");
+        assert_eq!(output_of(|out| write_untagged(out, Status::Ok, None, "")), "* OK .\r\n");
     }
 }

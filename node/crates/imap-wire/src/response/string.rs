@@ -65,30 +65,30 @@ pub(super) fn put_name(out: &mut BytesMut, name: &str, encoding: Encoding) {
 
 #[cfg(test)]
 mod tests {
-    use super::super::written;
+    use super::super::output_of;
     use super::*;
-    use crate::syntax::{Cursor, Naming, read_mailbox};
+    use crate::syntax::{Cursor, NameUsage, read_mailbox};
     use proptest::prelude::*;
 
     #[test]
-    fn a_string_takes_the_simplest_form_that_holds_it() {
-        assert_eq!(written(|out| write_string(out, b"a \"b\" \\")), r#""a \"b\" \\""#);
-        assert_eq!(written(|out| write_string(out, b"")), "\"\"");
+    fn strings_use_the_simplest_valid_encoding() {
+        assert_eq!(output_of(|out| write_string(out, b"a \"b\" \\")), r#""a \"b\" \\""#);
+        assert_eq!(output_of(|out| write_string(out, b"")), "\"\"");
         assert_eq!(
-            written(|out| write_string(out, "\u{e9}\0\r\n".as_bytes())),
+            output_of(|out| write_string(out, "\u{e9}\0\r\n".as_bytes())),
             "{4}\r\n\u{e9}\r\n"
         );
-        assert_eq!(written(|out| write_nstring(out, None)), "NIL");
-        assert_eq!(written(|out| write_astring(out, b"nil")), "\"nil\"");
-        assert_eq!(written(|out| write_astring(out, b"a b")), "\"a b\"");
-        assert_eq!(written(|out| write_astring(out, b"a]b")), "a]b");
+        assert_eq!(output_of(|out| write_nstring(out, None)), "NIL");
+        assert_eq!(output_of(|out| write_astring(out, b"nil")), "\"nil\"");
+        assert_eq!(output_of(|out| write_astring(out, b"a b")), "\"a b\"");
+        assert_eq!(output_of(|out| write_astring(out, b"a]b")), "a]b");
     }
 
     #[test]
     fn a_mailbox_is_written_in_modified_utf7() {
         let name = MailboxName::new("Entw\u{fc}rfe & mehr").unwrap();
         assert_eq!(
-            written(|out| write_mailbox(out, &name, Encoding::Ascii)),
+            output_of(|out| write_mailbox(out, &name, Encoding::Ascii)),
             "\"Entw&APw-rfe &- mehr\""
         );
     }
@@ -111,7 +111,7 @@ mod tests {
             if let Ok(name) = MailboxName::new(&text) {
                 let mut out = BytesMut::new();
                 write_mailbox(&mut out, &name, Encoding::Ascii);
-                prop_assert_eq!(read_mailbox(&mut Cursor::new(&out), Naming::New), Ok(name));
+                prop_assert_eq!(read_mailbox(&mut Cursor::new(&out), NameUsage::New), Ok(name));
             }
         }
     }

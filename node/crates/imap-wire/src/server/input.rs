@@ -4,7 +4,7 @@
 
 use bytes::{Buf as _, Bytes, BytesMut};
 
-use crate::limits::INPUT_KEEP_BYTES;
+use crate::limits::INPUT_IDLE_CAPACITY_BYTES_MAX;
 
 #[derive(Default)]
 pub(super) struct Input {
@@ -15,11 +15,11 @@ pub(super) struct Input {
 /// The result of scanning for a line.
 pub(super) enum Line {
     /// No complete line yet.
-    Missing,
+    Incomplete,
     /// The line, complete or not, exceeds the limit.
     TooLong,
     /// A line without its terminator, which is CR LF or a bare LF.
-    Whole(Bytes),
+    Complete(Bytes),
 }
 
 impl Input {
@@ -37,24 +37,24 @@ impl Input {
 
     /// Takes the next line, without its terminator. The line may have at most `len_max` octets.
     pub(super) fn take_line(&mut self, len_max: usize) -> Line {
-        let fresh = &self.octets[self.scanned..];
-        let Some(end) = fresh.iter().position(|byte| *byte == b'\n') else {
+        let unscanned = &self.octets[self.scanned..];
+        let Some(end) = unscanned.iter().position(|byte| *byte == b'\n') else {
             self.scanned = self.octets.len();
             // Allow one more octet for a CR whose LF has not arrived yet.
             return if self.scanned > len_max + 1 {
                 Line::TooLong
             } else {
-                Line::Missing
+                Line::Incomplete
             };
         };
-        let with_end = self.octets.split_to(self.scanned + end + 1).freeze();
+        let line_with_terminator = self.octets.split_to(self.scanned + end + 1).freeze();
         self.after_take();
-        let line = &with_end[..with_end.len() - 1];
+        let line = &line_with_terminator[..line_with_terminator.len() - 1];
         let text = line.strip_suffix(b"\r").unwrap_or(line);
         if text.len() > len_max {
             return Line::TooLong;
         }
-        Line::Whole(with_end.slice(..text.len()))
+        Line::Complete(line_with_terminator.slice(..text.len()))
     }
 
     /// Takes at most `len_max` raw octets. Returns `None` if there are none.
@@ -79,7 +79,7 @@ impl Input {
 
     fn after_take(&mut self) {
         self.scanned = 0;
-        if self.octets.is_empty() && self.octets.capacity() > INPUT_KEEP_BYTES {
+        if self.octets.is_empty() && self.octets.capacity() > INPUT_IDLE_CAPACITY_BYTES_MAX {
             self.octets = BytesMut::new();
         }
     }
@@ -90,21 +90,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_may_come_octet_by_octet() {
+    fn line_may_arrive_one_octet_at_a_time() {
         let mut input = Input::default();
         for octet in b"abc\r" {
             input.extend(&[*octet]);
-            assert!(matches!(input.take_line(3), Line::Missing));
+            assert!(matches!(input.take_line(3), Line::Incomplete));
         }
         input.extend(b"\nrest");
-        assert!(matches!(input.take_line(3), Line::Whole(text) if text == "abc"));
+        assert!(matches!(input.take_line(3), Line::Complete(text) if text == "abc"));
         assert_eq!(input.len(), 4);
         input.extend(b"\n");
-        assert!(matches!(input.take_line(4), Line::Whole(text) if text == "rest"));
+        assert!(matches!(input.take_line(4), Line::Complete(text) if text == "rest"));
     }
 
     #[test]
-    fn a_line_over_the_limit_is_noticed_before_and_at_its_end() {
+    fn overlong_line_is_detected_with_or_without_its_terminator() {
         for octets in [&b"abcd\r\n"[..], b"abcd\n", b"abcde"] {
             let mut input = Input::default();
             input.extend(octets);
@@ -113,10 +113,10 @@ mod tests {
     }
 
     #[test]
-    fn an_emptied_buffer_gives_its_memory_back() {
+    fn emptied_buffer_frees_its_memory() {
         let mut input = Input::default();
-        input.extend(&[b'x'; 4 * INPUT_KEEP_BYTES]);
-        assert_eq!(input.skip(u64::MAX), 4 * INPUT_KEEP_BYTES);
-        assert!(input.octets.capacity() <= INPUT_KEEP_BYTES);
+        input.extend(&[b'x'; 4 * INPUT_IDLE_CAPACITY_BYTES_MAX]);
+        assert_eq!(input.skip(u64::MAX), 4 * INPUT_IDLE_CAPACITY_BYTES_MAX);
+        assert!(input.octets.capacity() <= INPUT_IDLE_CAPACITY_BYTES_MAX);
     }
 }

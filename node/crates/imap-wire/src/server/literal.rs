@@ -6,8 +6,8 @@
 
 use mail_model::limits::ENTRY_VALUE_BYTES_MAX;
 
-use super::{AppendInProgress, Event, ImapServer, Mode, Step, not_now};
-use crate::command::append::{self, Announced};
+use super::{AppendInProgress, Event, ImapServer, Mode, Step, wrong_state_refusal};
+use crate::command::append::{self, AnnouncedLiteral};
 use crate::command::{Append, read_head};
 use crate::limits::{
     APPEND_MESSAGES_MAX, COMMAND_BYTES_MAX, LITERAL_BYTES_MAX, LITERAL_BYTES_MAX_BEFORE_LOGIN, SETMETADATA_BYTES_MAX,
@@ -17,38 +17,38 @@ use crate::response::Code;
 use crate::syntax::{Cursor, LiteralMarker, literal_marker};
 use crate::tag::Tag;
 
-const TOO_LARGE: &str = "the literal is too large";
+const LITERAL_TOO_LARGE_TEXT: &str = "the literal is too large";
 
 impl ImapServer {
     /// Handles a command line that ends in `marker`.
     pub(super) fn step_marker(&mut self, marker: LiteralMarker) -> Step {
         let mut head = match read_head(&self.command, self.encoding) {
             Ok(head) => head,
-            Err((tag, _)) => return self.step_collect(marker, tag),
+            Err((tag, _)) => return self.step_buffered_literal(marker, tag),
         };
         if head.verb != append::VERB {
             let tag = head.tag;
-            return self.step_collect(marker, Some(tag));
+            return self.step_buffered_literal(marker, Some(tag));
         }
         let announced = if !self.state.is_authenticated() {
-            Err(not_now())
+            Err(wrong_state_refusal())
         } else {
             append::read_announced(&mut head.arguments, marker)
         };
         let tag = head.tag;
         match announced {
-            Ok(Announced::MailboxName) => self.step_collect(marker, Some(tag)),
-            Ok(Announced::Message(given, message)) => {
+            Ok(AnnouncedLiteral::MailboxName) => self.step_buffered_literal(marker, Some(tag)),
+            Ok(AnnouncedLiteral::Message(given_name, message)) => {
                 let command = AppendInProgress {
                     tag: tag.clone(),
-                    messages: 1,
+                    message_count: 1,
                     is_utf8: message.is_utf8,
                     is_binary: message.is_binary,
                 };
                 let append = Append {
                     tag,
-                    mailbox: given.name,
-                    spelling: given.spelling,
+                    mailbox: given_name.name,
+                    spelling: given_name.spelling,
                     message,
                 };
                 self.step_offer(command, marker, Event::Append(Box::new(append)))
@@ -58,9 +58,9 @@ impl ImapServer {
     }
 
     /// Handles a literal that is buffered as part of the command.
-    fn step_collect(&mut self, marker: LiteralMarker, tag: Option<Tag>) -> Step {
-        if self.sets_metadata() {
-            return self.step_value(marker, tag);
+    fn step_buffered_literal(&mut self, marker: LiteralMarker, tag: Option<Tag>) -> Step {
+        if self.is_setmetadata() {
+            return self.step_metadata_value(marker, tag);
         }
         let is_authenticated = self.state.is_authenticated();
         let size_max = if is_authenticated {
@@ -71,16 +71,16 @@ impl ImapServer {
         let fits = |size: &usize| *size <= size_max && self.command.len() + 2 + *size <= COMMAND_BYTES_MAX;
         let Some(size) = usize::try_from(marker.size).ok().filter(fits) else {
             return if marker.synchronizing {
-                self.refuse_literal(marker, tag, Refusal::bad(TOO_LARGE))
+                self.refuse_literal(marker, tag, Refusal::bad(LITERAL_TOO_LARGE_TEXT))
             } else {
-                self.fatal(TOO_LARGE)
+                self.fatal(LITERAL_TOO_LARGE_TEXT)
             };
         };
         self.begin_literal(marker, size)
     }
 
     /// Handles a literal of SETMETADATA. An oversized literal fails only its command (RFC 5464 4.3).
-    fn step_value(&mut self, marker: LiteralMarker, tag: Option<Tag>) -> Step {
+    fn step_metadata_value(&mut self, marker: LiteralMarker, tag: Option<Tag>) -> Step {
         let size = usize::try_from(marker.size).unwrap_or(usize::MAX);
         let refusal = if size > ENTRY_VALUE_BYTES_MAX {
             Refusal::no(Code::MetadataMaxSize, "the value is too large")
@@ -124,11 +124,11 @@ impl ImapServer {
             Refusal::no(Code::Cannot, "there is no message of no octets")
         } else if marker.size > self.append_limit.0 {
             Refusal::no(Code::TooBig, "the message is too large")
-        } else if command.messages > APPEND_MESSAGES_MAX {
+        } else if command.message_count > APPEND_MESSAGES_MAX {
             Refusal::no(Code::Limit, "too many messages in one command")
         } else {
             self.command = Vec::new();
-            self.errors = 0;
+            self.consecutive_errors = 0;
             self.mode = Mode::AppendOffered {
                 command,
                 size: marker.size,
@@ -143,7 +143,7 @@ impl ImapServer {
     fn refuse_literal(&mut self, marker: LiteralMarker, tag: Option<Tag>, refusal: Refusal) -> Step {
         self.command = Vec::new();
         if !marker.synchronizing && !self.may_skip(marker.size) {
-            return self.fatal(TOO_LARGE);
+            return self.fatal(LITERAL_TOO_LARGE_TEXT);
         }
         self.mode = if marker.synchronizing {
             Mode::Line
@@ -201,7 +201,7 @@ impl ImapServer {
     }
 
     pub(super) fn step_append_tail(&mut self) -> Step {
-        let line = match self.line() {
+        let line = match self.next_line() {
             Ok(line) => line,
             Err(step) => return step,
         };
@@ -209,19 +209,19 @@ impl ImapServer {
             return Step::Again;
         };
         let mut cursor = Cursor::new(&line);
-        let closed = if command.is_utf8 { cursor.close() } else { Ok(()) };
+        let close_result = if command.is_utf8 { cursor.close() } else { Ok(()) };
         let Some(marker) = literal_marker(&line) else {
-            return if closed.and_then(|()| cursor.end()).is_ok() {
+            return if close_result.and_then(|()| cursor.end()).is_ok() {
                 Step::Event(Event::AppendEnd { tag: command.tag })
             } else {
                 self.reject(Some(command.tag), Refusal::bad("APPEND ends after its last message"))
             };
         };
-        let read = closed.and_then(|()| append::read_message(&mut cursor, marker));
+        let parsed = close_result.and_then(|()| append::read_message(&mut cursor, marker));
         let tag = command.tag.clone();
-        match read {
+        match parsed {
             Ok(message) => {
-                command.messages += 1;
+                command.message_count += 1;
                 command.is_utf8 = message.is_utf8;
                 command.is_binary = message.is_binary;
                 self.step_offer(command, marker, Event::AppendNext { tag, message })
@@ -246,20 +246,20 @@ impl ImapServer {
     }
 
     pub(super) fn step_skip_line(&mut self) -> Step {
-        let line = match self.line() {
+        let line = match self.next_line() {
             Ok(line) => line,
             Err(step) => return step,
         };
         self.mode = Mode::Line;
-        self.skip_after(&line).unwrap_or(Step::Again)
+        self.skip_announced_literal(&line).unwrap_or(Step::Again)
     }
 
     /// Checks whether `line` of a rejected command announces another literal to discard. Returns a fatal step if that literal is
     /// too large.
-    fn skip_after(&mut self, line: &[u8]) -> Option<Step> {
+    fn skip_announced_literal(&mut self, line: &[u8]) -> Option<Step> {
         let marker = literal_marker(line).filter(|marker| !marker.synchronizing)?;
         if !self.may_skip(marker.size) {
-            return Some(self.fatal(TOO_LARGE));
+            return Some(self.fatal(LITERAL_TOO_LARGE_TEXT));
         }
         self.mode = Mode::Skip { remaining: marker.size };
         None

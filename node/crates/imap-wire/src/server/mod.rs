@@ -41,7 +41,7 @@ pub struct ImapServer {
     encoding: Encoding,
     mode: Mode,
     /// The number of consecutive bad commands.
-    errors: u32,
+    consecutive_errors: u32,
 }
 
 /// How the next input is interpreted.
@@ -80,7 +80,7 @@ enum Mode {
 struct AppendInProgress {
     tag: Tag,
     /// Messages announced so far, including the one that awaits a decision.
-    messages: usize,
+    message_count: usize,
     /// The last message is wrapped in `UTF8 (`, so a closing parenthesis follows it.
     is_utf8: bool,
     /// Whether the last message is a `literal8`.
@@ -108,7 +108,7 @@ impl ImapServer {
             command: Vec::new(),
             encoding: Encoding::Ascii,
             mode: Mode::Line,
-            errors: 0,
+            consecutive_errors: 0,
         }
     }
 
@@ -232,27 +232,27 @@ impl ImapServer {
     }
 
     /// Returns the next line, or the step to take if there is none.
-    fn line(&mut self) -> Result<bytes::Bytes, Step> {
+    fn next_line(&mut self) -> Result<bytes::Bytes, Step> {
         let len_max = if self.state.is_authenticated() {
             LINE_BYTES_MAX
         } else {
             LINE_BYTES_MAX_BEFORE_LOGIN
         };
         match self.input.take_line(len_max) {
-            Line::Missing => Err(Step::Wait),
+            Line::Incomplete => Err(Step::Wait),
             Line::TooLong => Err(self.fatal("the line is too long")),
-            Line::Whole(text) => Ok(text),
+            Line::Complete(text) => Ok(text),
         }
     }
 
     fn step_line(&mut self) -> Step {
-        let line = match self.line() {
+        let line = match self.next_line() {
             Ok(line) => line,
             Err(step) => return step,
         };
         let line_start = self.command.len();
         let bytes = line_start + line.len();
-        if bytes > COMMAND_BYTES_MAX && (bytes > SETMETADATA_BYTES_MAX + LINE_BYTES_MAX || !self.sets_metadata()) {
+        if bytes > COMMAND_BYTES_MAX && (bytes > SETMETADATA_BYTES_MAX + LINE_BYTES_MAX || !self.is_setmetadata()) {
             return self.fatal("the command is too long");
         }
         self.command.extend_from_slice(&line);
@@ -266,7 +266,7 @@ impl ImapServer {
     }
 
     /// Whether the buffered command is a SETMETADATA that is allowed in this state.
-    fn sets_metadata(&self) -> bool {
+    fn is_setmetadata(&self) -> bool {
         let head = read_head(&self.command, self.encoding);
         self.state.is_authenticated() && head.is_ok_and(|head| head.verb == command::metadata::SET_VERB)
     }
@@ -277,16 +277,16 @@ impl ImapServer {
             Ok(head) => head,
             Err((tag, refusal)) => return self.reject(tag, refusal),
         };
-        let read = if head.verb == command::append::VERB {
+        let parsed = if head.verb == command::append::VERB {
             Err(Refusal::bad("APPEND ends in a mailbox and the literal of a message"))
         } else {
             command::read_arguments(&head.verb, &mut head.arguments)
         };
         let tag = head.tag;
-        match read {
-            Ok(command) if !command.allowed_in(self.state) => self.reject(Some(tag), not_now()),
+        match parsed {
+            Ok(command) if !command.allowed_in(self.state) => self.reject(Some(tag), wrong_state_refusal()),
             Ok(command) => {
-                self.errors = 0;
+                self.consecutive_errors = 0;
                 Step::Event(Event::Command(Tagged { tag, command }))
             }
             Err(refusal) => self.reject(Some(tag), refusal),
@@ -295,7 +295,7 @@ impl ImapServer {
 
     /// Handles a line that is not a command: the end of IDLE, or an AUTHENTICATE response.
     fn step_exchange(&mut self) -> Step {
-        let line = match self.line() {
+        let line = match self.next_line() {
             Ok(line) => line,
             Err(step) => return step,
         };
@@ -318,17 +318,17 @@ impl ImapServer {
 
     fn reject(&mut self, tag: Option<Tag>, refusal: Refusal) -> Step {
         if refusal.kind == RefusalKind::Bad {
-            self.errors += 1;
+            self.consecutive_errors += 1;
         }
         let errors_max = if self.state.is_authenticated() {
             ERRORS_MAX
         } else {
             ERRORS_MAX_BEFORE_LOGIN
         };
-        if self.errors >= errors_max {
+        if self.consecutive_errors >= errors_max {
             return self.fatal("too many bad commands");
         }
-        Step::Event(Event::Rejected(refusal.of(tag)))
+        Step::Event(Event::Rejected(refusal.with_tag(tag)))
     }
 
     fn fatal(&mut self, text: &'static str) -> Step {
@@ -339,7 +339,7 @@ impl ImapServer {
     }
 }
 
-fn not_now() -> Refusal {
+fn wrong_state_refusal() -> Refusal {
     Refusal::bad("this command is not allowed in this state")
 }
 

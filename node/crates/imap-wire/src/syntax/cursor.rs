@@ -34,15 +34,15 @@ pub(crate) fn literal_marker(line: &[u8]) -> Option<LiteralMarker> {
         None => (inner, true),
     };
     let digits = inner.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
-    let before = inner.len() - digits;
-    if digits == 0 || before == 0 || inner[before - 1] != b'{' {
+    let digits_start = inner.len() - digits;
+    if digits == 0 || digits_start == 0 || inner[digits_start - 1] != b'{' {
         return None;
     }
-    let size = inner[before..].iter().fold(0_u64, |size, digit| {
+    let size = inner[digits_start..].iter().fold(0_u64, |size, digit| {
         size.saturating_mul(10).saturating_add(u64::from(digit - b'0'))
     });
     Some(LiteralMarker {
-        start: before - 1,
+        start: digits_start - 1,
         size,
         synchronizing,
     })
@@ -52,7 +52,7 @@ pub(crate) fn literal_marker(line: &[u8]) -> Option<LiteralMarker> {
 #[derive(Clone, Debug)]
 pub(crate) struct Cursor<'a> {
     bytes: &'a [u8],
-    at: usize,
+    offset: usize,
     /// The encoding of mailbox names.
     pub(crate) encoding: Encoding,
 }
@@ -61,27 +61,27 @@ impl<'a> Cursor<'a> {
     pub(crate) const fn new(bytes: &'a [u8]) -> Self {
         Self {
             bytes,
-            at: 0,
+            offset: 0,
             encoding: Encoding::Ascii,
         }
     }
 
     pub(crate) const fn position(&self) -> usize {
-        self.at
+        self.offset
     }
 
     fn rest(&self) -> &'a [u8] {
-        self.bytes.get(self.at..).unwrap_or_default()
+        self.bytes.get(self.offset..).unwrap_or_default()
     }
 
     pub(crate) fn peek(&self) -> Option<u8> {
-        self.bytes.get(self.at).copied()
+        self.bytes.get(self.offset).copied()
     }
 
     /// Takes `byte` if it is next.
     pub(crate) fn eat(&mut self, byte: u8) -> bool {
         let is_next = self.peek() == Some(byte);
-        self.at += usize::from(is_next);
+        self.offset += usize::from(is_next);
         is_next
     }
 
@@ -91,7 +91,7 @@ impl<'a> Cursor<'a> {
             .rest()
             .get(..word.len())
             .is_some_and(|next| next.eq_ignore_ascii_case(word.as_bytes()));
-        self.at += if is_next { word.len() } else { 0 };
+        self.offset += if is_next { word.len() } else { 0 };
         is_next
     }
 
@@ -99,12 +99,12 @@ impl<'a> Cursor<'a> {
         if self.eat(byte) {
             return Ok(());
         }
-        let wanted = if byte == b' ' {
+        let expected = if byte == b' ' {
             "a space".into()
         } else {
             format!("{:?}", char::from(byte))
         };
-        Err(self.unexpected(&wanted))
+        Err(self.unexpected(&expected))
     }
 
     pub(crate) fn space(&mut self) -> Parse<()> {
@@ -143,58 +143,58 @@ impl<'a> Cursor<'a> {
     }
 
     /// Returns a BAD that says what was expected at this position.
-    pub(crate) fn unexpected(&self, wanted: &str) -> Refusal {
+    pub(crate) fn unexpected(&self, expected: &str) -> Refusal {
         let found = match self.peek() {
             None => "the end".to_owned(),
             Some(byte) if byte.is_ascii_graphic() || byte == b' ' => format!("{:?}", char::from(byte)),
             Some(byte) => format!("octet {byte:#04x}"),
         };
-        Refusal::bad(format!("expected {wanted} at octet {}, not {found}", self.at + 1))
+        Refusal::bad(format!("expected {expected} at octet {}, not {found}", self.offset + 1))
     }
 
     /// Consumes one or more bytes for which `predicate` is true.
-    pub(crate) fn take_while(&mut self, wanted: &str, belongs: impl Fn(u8) -> bool) -> Parse<&'a [u8]> {
+    pub(crate) fn take_while(&mut self, expected: &str, predicate: impl Fn(u8) -> bool) -> Parse<&'a [u8]> {
         let rest = self.rest();
-        let taken = rest.iter().take_while(|byte| belongs(**byte)).count();
+        let taken = rest.iter().take_while(|byte| predicate(**byte)).count();
         if taken == 0 {
-            return Err(self.unexpected(wanted));
+            return Err(self.unexpected(expected));
         }
-        self.at += taken;
+        self.offset += taken;
         Ok(&rest[..taken])
     }
 
     /// `atom`
-    pub(crate) fn atom(&mut self, wanted: &str) -> Parse<&'a str> {
-        let atom = self.take_while(wanted, is_atom_char)?;
+    pub(crate) fn atom(&mut self, expected: &str) -> Parse<&'a str> {
+        let atom = self.take_while(expected, is_atom_char)?;
         std::str::from_utf8(atom).map_err(|_| Refusal::bad("an atom is ASCII"))
     }
 
     /// `number`, extended to 64 bits. RFC 3501 itself allows only 32.
-    pub(crate) fn number64(&mut self, wanted: &str) -> Parse<u64> {
+    pub(crate) fn number64(&mut self, expected: &str) -> Parse<u64> {
         let start = self.clone();
-        let digits = self.take_while(wanted, |byte| byte.is_ascii_digit())?;
+        let digits = self.take_while(expected, |byte| byte.is_ascii_digit())?;
         digits
             .iter()
             .try_fold(0_u64, |number, digit| {
                 number.checked_mul(10)?.checked_add(u64::from(digit - b'0'))
             })
-            .ok_or_else(|| start.unexpected(&format!("{wanted} that fits into 64 bits")))
+            .ok_or_else(|| start.unexpected(&format!("{expected} that fits into 64 bits")))
     }
 
     /// `number`
-    pub(crate) fn number(&mut self, wanted: &str) -> Parse<u32> {
+    pub(crate) fn number(&mut self, expected: &str) -> Parse<u32> {
         let start = self.clone();
-        let number = self.number64(wanted)?;
-        u32::try_from(number).map_err(|_| start.unexpected(&format!("{wanted} that fits into 32 bits")))
+        let number = self.number64(expected)?;
+        u32::try_from(number).map_err(|_| start.unexpected(&format!("{expected} that fits into 32 bits")))
     }
 
     /// `nz-number`, which never begins with a zero.
-    pub(crate) fn nz_number(&mut self, wanted: &str) -> Parse<NonZeroU32> {
+    pub(crate) fn nz_number(&mut self, expected: &str) -> Parse<NonZeroU32> {
         if self.peek() == Some(b'0') {
-            return Err(self.unexpected(wanted));
+            return Err(self.unexpected(expected));
         }
         let start = self.clone();
-        NonZeroU32::new(self.number(wanted)?).ok_or_else(|| start.unexpected(wanted))
+        NonZeroU32::new(self.number(expected)?).ok_or_else(|| start.unexpected(expected))
     }
 
     /// `mod-sequence-valzer` (RFC 7162 7).
@@ -205,12 +205,12 @@ impl<'a> Cursor<'a> {
     }
 
     /// Parses one of the words in `choices`, ignoring case, and returns its value.
-    pub(crate) fn one_of<T: Copy>(&mut self, known: &[(&str, T)]) -> Parse<T> {
+    pub(crate) fn one_of<T: Copy>(&mut self, choices: &[(&str, T)]) -> Parse<T> {
         let start = self.clone();
         let word = self.atom("a word").unwrap_or_default();
-        let found = known.iter().find(|(name, _)| name.eq_ignore_ascii_case(word));
+        let found = choices.iter().find(|(name, _)| name.eq_ignore_ascii_case(word));
         found.map(|(_, value)| *value).ok_or_else(|| {
-            let names: Vec<&str> = known.iter().map(|(name, _)| *name).collect();
+            let names: Vec<&str> = choices.iter().map(|(name, _)| *name).collect();
             match names[..] {
                 [only] => start.unexpected(only),
                 _ => start.unexpected(&format!("one of {}", names.join(", "))),
@@ -219,12 +219,12 @@ impl<'a> Cursor<'a> {
     }
 
     /// Parses a list in parentheses, which may be empty. `read_member` reads each member. Returns the number of members.
-    pub(crate) fn list(&mut self, mut member: impl FnMut(&mut Self) -> Parse<()>) -> Parse<usize> {
+    pub(crate) fn list(&mut self, mut read_member: impl FnMut(&mut Self) -> Parse<()>) -> Parse<usize> {
         self.open()?;
         let mut count = 0;
         let mut has_more = self.peek() != Some(b')');
         while has_more {
-            member(self)?;
+            read_member(self)?;
             count += 1;
             has_more = self.has_more();
         }
@@ -232,9 +232,9 @@ impl<'a> Cursor<'a> {
     }
 
     /// Parses a list in parentheses with at least one member.
-    pub(crate) fn nonempty_list(&mut self, member: impl FnMut(&mut Self) -> Parse<()>) -> Parse<()> {
+    pub(crate) fn nonempty_list(&mut self, read_member: impl FnMut(&mut Self) -> Parse<()>) -> Parse<()> {
         let start = self.clone();
-        match self.list(member)? {
+        match self.list(read_member)? {
             0 => Err(start.unexpected("a list that is not empty")),
             _ => Ok(()),
         }
@@ -250,7 +250,7 @@ impl<'a> Cursor<'a> {
         let Some(taken) = taken else {
             return Err(start.unexpected(&format!("{count} digits")));
         };
-        self.at += count;
+        self.offset += count;
         Ok(taken
             .iter()
             .fold(0, |number, digit| number * 10 + u32::from(digit - b'0')))
@@ -261,23 +261,23 @@ impl<'a> Cursor<'a> {
     fn quoted(&mut self) -> Parse<Cow<'a, [u8]>> {
         self.expect(b'"')?;
         let rest = self.rest();
-        let plain = rest
+        let unescaped_len = rest
             .iter()
             .take_while(|byte| !matches!(byte, b'"' | b'\\' | b'\r' | b'\n' | 0))
             .count();
-        self.at += plain;
+        self.offset += unescaped_len;
         if self.eat(b'"') {
-            return Ok(Cow::Borrowed(&rest[..plain]));
+            return Ok(Cow::Borrowed(&rest[..unescaped_len]));
         }
-        let mut text = rest[..plain].to_vec();
+        let mut text = rest[..unescaped_len].to_vec();
         loop {
             match self.peek() {
                 Some(b'"') => {
-                    self.at += 1;
+                    self.offset += 1;
                     return Ok(Cow::Owned(text));
                 }
                 Some(b'\\') => {
-                    self.at += 1;
+                    self.offset += 1;
                     match self.peek() {
                         Some(byte @ (b'"' | b'\\')) => text.push(byte),
                         _ => return Err(self.unexpected("\\\" or \\\\ in a quoted string")),
@@ -286,7 +286,7 @@ impl<'a> Cursor<'a> {
                 Some(b'\r' | b'\n' | 0) | None => return Err(self.unexpected("the end of the quoted string")),
                 Some(byte) => text.push(byte),
             }
-            self.at += 1;
+            self.offset += 1;
         }
     }
 
@@ -311,57 +311,57 @@ impl<'a> Cursor<'a> {
         let Some((line_len, marker)) = marker else {
             return Err(start.unexpected("a literal"));
         };
-        let from = line_len + 2;
+        let data_start = line_len + 2;
         let octets = usize::try_from(marker.size)
             .ok()
-            .and_then(|size| from.checked_add(size))
-            .and_then(|to| rest.get(from..to));
+            .and_then(|size| data_start.checked_add(size))
+            .and_then(|data_end| rest.get(data_start..data_end));
         let Some(octets) = octets else {
             return Err(start.unexpected("a whole literal"));
         };
-        self.at += from + octets.len();
+        self.offset += data_start + octets.len();
         Ok(octets)
     }
 
     /// `string`
-    pub(crate) fn string(&mut self, wanted: &str) -> Parse<Cow<'a, [u8]>> {
+    pub(crate) fn string(&mut self, expected: &str) -> Parse<Cow<'a, [u8]>> {
         match self.peek() {
             Some(b'"') => self.quoted(),
             Some(b'{') => self.literal().map(Cow::Borrowed),
-            _ => Err(self.unexpected(wanted)),
+            _ => Err(self.unexpected(expected)),
         }
     }
 
     /// Parses a string, or an atom of the characters that `predicate` accepts: `astring`, `list-mailbox`.
-    pub(crate) fn string_or(&mut self, wanted: &str, belongs: impl Fn(u8) -> bool) -> Parse<Cow<'a, [u8]>> {
+    pub(crate) fn string_or(&mut self, expected: &str, predicate: impl Fn(u8) -> bool) -> Parse<Cow<'a, [u8]>> {
         match self.peek() {
-            Some(b'"' | b'{') => self.string(wanted),
+            Some(b'"' | b'{') => self.string(expected),
             _ => {
                 // Client libraries that never quote send UTF-8 as an atom.
                 let is_utf8 = self.encoding == Encoding::Utf8;
-                self.take_while(wanted, |byte| belongs(byte) || is_utf8 && !byte.is_ascii())
+                self.take_while(expected, |byte| predicate(byte) || is_utf8 && !byte.is_ascii())
                     .map(Cow::Borrowed)
             }
         }
     }
 
     /// `astring`
-    pub(crate) fn astring(&mut self, wanted: &str) -> Parse<Cow<'a, [u8]>> {
-        self.string_or(wanted, is_astring_char)
+    pub(crate) fn astring(&mut self, expected: &str) -> Parse<Cow<'a, [u8]>> {
+        self.string_or(expected, is_astring_char)
     }
 
     /// `astring` that has to be UTF-8.
-    pub(crate) fn astring_text(&mut self, wanted: &str) -> Parse<String> {
-        let text = self.astring(wanted)?;
-        String::from_utf8(text.into_owned()).map_err(|_| Refusal::bad(format!("{wanted} is not UTF-8")))
+    pub(crate) fn astring_text(&mut self, expected: &str) -> Parse<String> {
+        let text = self.astring(expected)?;
+        String::from_utf8(text.into_owned()).map_err(|_| Refusal::bad(format!("{expected} is not UTF-8")))
     }
 
     /// `nstring`
-    pub(crate) fn nstring(&mut self, wanted: &str) -> Parse<Option<Cow<'a, [u8]>>> {
+    pub(crate) fn nstring(&mut self, expected: &str) -> Parse<Option<Cow<'a, [u8]>>> {
         if self.eat_word("NIL") {
             return Ok(None);
         }
-        self.string(wanted).map(Some)
+        self.string(expected).map(Some)
     }
 }
 
@@ -384,7 +384,7 @@ mod tests {
     }
 
     #[test]
-    fn strings_in_their_three_forms_are_one_value() {
+    fn atom_quoted_string_and_literal_parse_to_the_same_value() {
         for text in ["ab", "\"ab\"", "{2}\r\nab", "{2+}\r\nab"] {
             let mut cursor = Cursor::new(text.as_bytes());
             assert_eq!(cursor.astring("a name").unwrap().as_ref(), b"ab", "{text}");
@@ -395,7 +395,7 @@ mod tests {
     }
 
     #[test]
-    fn broken_strings_are_refused() {
+    fn malformed_strings_are_rejected() {
         for text in [
             "",
             "\"",
@@ -414,7 +414,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_keep_to_their_size() {
+    fn numbers_must_fit_their_bit_width() {
         assert_eq!(Cursor::new(b"4294967295").number("a number").unwrap(), u32::MAX);
         assert!(Cursor::new(b"4294967296").number("a number").is_err());
         assert!(Cursor::new(b"0").nz_number("a number").is_err());

@@ -63,9 +63,9 @@ pub(crate) fn read_date_time(cursor: &mut Cursor<'_>) -> Parse<InternalDate> {
     cursor.space()?;
     let offset_minutes = read_zone(cursor)?;
     cursor.expect(b'"')?;
-    let local = date.epoch_days() * SECONDS_PER_DAY + i64::from(hour * 3_600 + minute * 60 + second);
+    let local_seconds = date.epoch_days() * SECONDS_PER_DAY + i64::from(hour * 3_600 + minute * 60 + second);
     Ok(InternalDate {
-        utc_seconds: local - i64::from(offset_minutes) * 60,
+        utc_seconds: local_seconds - i64::from(offset_minutes) * 60,
         offset_minutes,
     })
 }
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn dates_are_read_and_written_alike() {
+    fn dates_parse_and_format_consistently() {
         let cases = [
             ("\"17-Jul-1996 02:44:25 -0700\"", 837_596_665, -420),
             ("\" 1-Jan-1970 00:00:00 +0000\"", 0, 0),
@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn a_date_that_four_digits_cannot_write_stays_at_the_edge() {
+    fn year_outside_four_digits_is_clamped() {
         for (utc_seconds, year) in [(i64::MAX, "9999"), (i64::MIN, "0000")] {
             let text = write(InternalDate {
                 utc_seconds,

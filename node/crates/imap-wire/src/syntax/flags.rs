@@ -69,7 +69,7 @@ mod tests {
     }
 
     #[test]
-    fn flags_and_keywords_come_apart() {
+    fn system_flags_and_keywords_are_separated() {
         let flags = read("(\\seen $Junk \\Deleted $JUNK)").unwrap();
         assert_eq!(flags.system, SystemFlags::SEEN | SystemFlags::DELETED);
         assert_eq!(flags.keywords, [Keyword::new("$Junk").unwrap()]);
@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn flags_of_other_servers_are_passed_over_and_so_are_spaces() {
+    fn unknown_system_flags_and_extra_spaces_are_ignored() {
         let junk = FlagSet {
             system: SystemFlags::SEEN,
             keywords: vec![Keyword::new("NonJunk").unwrap()],
@@ -88,13 +88,13 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_set_is_refused() {
+    fn invalid_flag_lists_are_rejected() {
         for text in ["(\\*)", "(a", "a", "(\u{e9})", "(\\ Seen)"] {
             assert!(read(text).is_err(), "{text}");
         }
-        let many: Vec<String> = (0..=KEYWORDS_MAX).map(|n| format!("k{n}")).collect();
+        let too_many_keywords: Vec<String> = (0..=KEYWORDS_MAX).map(|n| format!("k{n}")).collect();
         assert_eq!(
-            read(&format!("({})", many.join(" "))).unwrap_err().code,
+            read(&format!("({})", too_many_keywords.join(" "))).unwrap_err().code,
             Some(Code::Limit)
         );
     }

@@ -18,26 +18,26 @@ const INBOX: &str = "INBOX";
 pub struct ListPattern {
     text: Vec<char>,
     /// For each character of the pattern, the positions at which it occurs. Sorted by character.
-    positions: Vec<(char, Bits)>,
-    stars: Bits,
-    percents: Bits,
+    positions: Vec<(char, BitSet)>,
+    stars: BitSet,
+    percents: BitSet,
 }
 
 /// A bit set with one bit for each position of a pattern, and one for the pattern's end.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Bits(Box<[u64]>);
+struct BitSet(Box<[u64]>);
 
-impl Bits {
-    fn none(len: usize) -> Self {
+impl BitSet {
+    fn with_len(len: usize) -> Self {
         Self(vec![0; len.div_ceil(WORD_BITS)].into())
     }
 
-    fn set(&mut self, at: usize) {
-        self.0[at / WORD_BITS] |= 1 << (at % WORD_BITS);
+    fn set(&mut self, index: usize) {
+        self.0[index / WORD_BITS] |= 1 << (index % WORD_BITS);
     }
 
-    fn has(&self, at: usize) -> bool {
-        self.0[at / WORD_BITS] & (1 << (at % WORD_BITS)) != 0
+    fn has(&self, index: usize) -> bool {
+        self.0[index / WORD_BITS] & (1 << (index % WORD_BITS)) != 0
     }
 
     fn is_empty(&self) -> bool {
@@ -61,20 +61,20 @@ impl ListPattern {
             }
         }
         let len = chars.len() + 1;
-        let (mut stars, mut percents) = (Bits::none(len), Bits::none(len));
-        let mut positions: Vec<(char, Bits)> = Vec::new();
-        for (at, c) in chars.iter().enumerate() {
+        let (mut stars, mut percents) = (BitSet::with_len(len), BitSet::with_len(len));
+        let mut positions: Vec<(char, BitSet)> = Vec::new();
+        for (position, c) in chars.iter().enumerate() {
             match c {
-                '*' => stars.set(at),
-                '%' => percents.set(at),
+                '*' => stars.set(position),
+                '%' => percents.set(position),
                 _ => {
                     let index = positions
-                        .binary_search_by_key(c, |(known, _)| *known)
+                        .binary_search_by_key(c, |(existing, _)| *existing)
                         .unwrap_or_else(|index| {
-                            positions.insert(index, (*c, Bits::none(len)));
+                            positions.insert(index, (*c, BitSet::with_len(len)));
                             index
                         });
-                    positions[index].1.set(at);
+                    positions[index].1.set(position);
                 }
             }
         }
@@ -95,8 +95,8 @@ impl ListPattern {
     /// Whether the pattern begins with `text` literally, not through a wildcard.
     #[must_use]
     pub fn begins_with(&self, text: &str) -> bool {
-        let mut own = self.text.iter();
-        text.chars().all(|letter| own.next() == Some(&letter))
+        let mut pattern_chars = self.text.iter();
+        text.chars().all(|letter| pattern_chars.next() == Some(&letter))
     }
 
     /// Whether all of `name` matches. INBOX as the first component matches case-insensitively.
@@ -105,12 +105,12 @@ impl ListPattern {
         let is_inbox = name
             .strip_prefix(INBOX)
             .is_some_and(|rest| rest.is_empty() || rest.starts_with(SEPARATOR));
-        let mut active = Bits::none(self.text.len() + 1);
+        let mut active = BitSet::with_len(self.text.len() + 1);
         active.set(0);
-        self.pass_wildcards(&mut active);
-        for (at, c) in name.chars().enumerate() {
-            let any_case = is_inbox && at < INBOX.len();
-            active = self.step(&active, c, any_case);
+        self.skip_wildcards(&mut active);
+        for (index, c) in name.chars().enumerate() {
+            let ignore_case = is_inbox && index < INBOX.len();
+            active = self.step(&active, c, ignore_case);
             if active.is_empty() {
                 return false;
             }
@@ -118,33 +118,33 @@ impl ListPattern {
         active.has(self.text.len())
     }
 
-    fn step(&self, active: &Bits, c: char, any_case: bool) -> Bits {
+    fn step(&self, active: &BitSet, c: char, ignore_case: bool) -> BitSet {
         let positions = |c: char| {
-            let found = self.positions.binary_search_by_key(&c, |(known, _)| *known);
+            let found = self.positions.binary_search_by_key(&c, |(existing, _)| *existing);
             found.ok().map(|index| &self.positions[index].1)
         };
-        let same = positions(c);
-        let other_case = any_case.then(|| positions(c.to_ascii_lowercase())).flatten();
-        let mut next = Bits::none(self.text.len() + 1);
+        let exact_positions = positions(c);
+        let other_case = ignore_case.then(|| positions(c.to_ascii_lowercase())).flatten();
+        let mut next = BitSet::with_len(self.text.len() + 1);
         let mut carry = 0;
-        for (at, word) in next.0.iter_mut().enumerate() {
-            let here = |bits: Option<&Bits>| bits.map_or(0, |bits| bits.0[at]);
-            let stay = self.stars.0[at] | if c == SEPARATOR { 0 } else { self.percents.0[at] };
-            let moved = active.0[at] & (here(same) | here(other_case));
-            *word = (active.0[at] & stay) | (moved << 1) | carry;
+        for (word_index, word) in next.0.iter_mut().enumerate() {
+            let word_of = |bits: Option<&BitSet>| bits.map_or(0, |bits| bits.0[word_index]);
+            let wildcard_mask = self.stars.0[word_index] | if c == SEPARATOR { 0 } else { self.percents.0[word_index] };
+            let moved = active.0[word_index] & (word_of(exact_positions) | word_of(other_case));
+            *word = (active.0[word_index] & wildcard_mask) | (moved << 1) | carry;
             carry = moved >> (WORD_BITS - 1);
         }
-        self.pass_wildcards(&mut next);
+        self.skip_wildcards(&mut next);
         next
     }
 
     /// Advances active positions past wildcards, since a wildcard may also match the empty string.
-    fn pass_wildcards(&self, active: &mut Bits) {
+    fn skip_wildcards(&self, active: &mut BitSet) {
         let mut carry = 0;
-        for (at, word) in active.0.iter_mut().enumerate() {
-            let passed = *word & (self.stars.0[at] | self.percents.0[at]);
-            *word |= (passed << 1) | carry;
-            carry = passed >> (WORD_BITS - 1);
+        for (word_index, word) in active.0.iter_mut().enumerate() {
+            let skipped = *word & (self.stars.0[word_index] | self.percents.0[word_index]);
+            *word |= (skipped << 1) | carry;
+            carry = skipped >> (WORD_BITS - 1);
         }
     }
 }
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn inbox_fits_in_any_case_but_only_as_first_part() {
+    fn inbox_matches_case_insensitively_only_as_first_component() {
         assert!(matches("inbox", "INBOX") && matches("iNb%", "INBOX") && matches("inbox/%", "INBOX/a"));
         assert!(!matches("a/inbox", "a/INBOX") && !matches("inboxes", "INBOXES") && !matches("inbox/A", "INBOX/a"));
     }
@@ -180,11 +180,11 @@ mod tests {
     #[test]
     fn many_wildcards_cost_no_more_than_few() {
         let pattern = ListPattern::new(&"%a*a".repeat(400)).unwrap();
-        let (fits, short) = ("a".repeat(1_000), "a".repeat(799));
+        let (matching_name, short_name) = ("a".repeat(1_000), "a".repeat(799));
         let start = std::time::Instant::now();
         for _ in 0..100 {
-            assert!(pattern.matches(&fits));
-            assert!(!pattern.matches(&short));
+            assert!(pattern.matches(&matching_name));
+            assert!(!pattern.matches(&short_name));
         }
         assert!(start.elapsed() < std::time::Duration::from_secs(5));
     }
@@ -208,7 +208,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn matching_is_what_its_definition_says(pattern in "[ab/*%]{0,8}", name in "[ab/]{0,10}") {
+        fn matching_agrees_with_the_reference_implementation(pattern in "[ab/*%]{0,8}", name in "[ab/]{0,10}") {
             let (p, n): (Vec<char>, Vec<char>) = (pattern.chars().collect(), name.chars().collect());
             prop_assert_eq!(matches(&pattern, &name), reference(&p, &n));
         }

@@ -28,7 +28,7 @@ impl Encoding {
 
 /// How the command uses the name. Selects the response code for an invalid name (RFC 5530).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Naming {
+pub(crate) enum NameUsage {
     /// A mailbox that should exist: `NO [NONEXISTENT]`.
     Existing,
     /// A mailbox to create, or a destination for messages: `NO [CANNOT]`, not TRYCREATE, since CREATE would fail too.
@@ -46,16 +46,16 @@ pub struct GivenName {
 }
 
 /// `mailbox`
-pub(crate) fn read_mailbox(cursor: &mut Cursor<'_>, naming: Naming) -> Parse<MailboxName> {
-    read_given_name(cursor, naming).map(|given| given.name)
+pub(crate) fn read_mailbox(cursor: &mut Cursor<'_>, usage: NameUsage) -> Parse<MailboxName> {
+    read_given_name(cursor, usage).map(|given| given.name)
 }
 
 /// `mailbox`, keeping the client's spelling.
-pub(crate) fn read_given_name(cursor: &mut Cursor<'_>, naming: Naming) -> Parse<GivenName> {
+pub(crate) fn read_given_name(cursor: &mut Cursor<'_>, usage: NameUsage) -> Parse<GivenName> {
     let wire = cursor.astring("a mailbox name")?;
-    let code = match naming {
-        Naming::Existing => Code::NonExistent,
-        Naming::New => Code::Cannot,
+    let code = match usage {
+        NameUsage::Existing => Code::NonExistent,
+        NameUsage::New => Code::Cannot,
     };
     let text = cursor
         .encoding
@@ -73,18 +73,18 @@ mod tests {
     use crate::refusal::RefusalKind;
 
     #[test]
-    fn a_name_comes_decoded() {
-        let name = read_mailbox(&mut Cursor::new(b"inbox/Entw&APw-rfe"), Naming::New).unwrap();
+    fn name_is_decoded() {
+        let name = read_mailbox(&mut Cursor::new(b"inbox/Entw&APw-rfe"), NameUsage::New).unwrap();
         assert_eq!(name.as_str(), "INBOX/Entw\u{fc}rfe");
     }
 
     #[test]
-    fn a_name_that_no_mailbox_can_have_gets_no() {
+    fn invalid_name_gets_a_no_response() {
         for (wire, naming, code) in [
-            ("\"\"", Naming::New, Code::Cannot),
-            ("\"\"", Naming::Existing, Code::NonExistent),
-            ("&AGE-", Naming::New, Code::Cannot),
-            ("#shared/x", Naming::New, Code::Cannot),
+            ("\"\"", NameUsage::New, Code::Cannot),
+            ("\"\"", NameUsage::Existing, Code::NonExistent),
+            ("&AGE-", NameUsage::New, Code::Cannot),
+            ("#shared/x", NameUsage::New, Code::Cannot),
         ] {
             let refusal = read_mailbox(&mut Cursor::new(wire.as_bytes()), naming).unwrap_err();
             assert_eq!((refusal.kind, refusal.code), (RefusalKind::No, Some(code)), "{wire}");

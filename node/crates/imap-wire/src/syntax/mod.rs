@@ -16,7 +16,7 @@ pub(crate) use date::{read_date, read_date_time, write_date_time};
 pub(crate) use flags::{read_flag_list, read_flags};
 pub use list_pattern::ListPattern;
 pub use mailbox::{Encoding, GivenName};
-pub(crate) use mailbox::{Naming, read_given_name, read_mailbox};
+pub(crate) use mailbox::{NameUsage, read_given_name, read_mailbox};
 pub use mutf7::{InvalidMutf7, decode_mutf7, encode_mutf7};
 pub use sequence_set::SequenceSet;
 pub(crate) use sequence_set::{read_numbers, read_sequence_set};

@@ -99,7 +99,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_of_the_rfc_and_others_read_and_write() {
+    fn rfc_examples_and_other_names_round_trip() {
         let cases = [
             (
                 "~peter/mail/&U,BTFw-/&ZeVnLIqe-",
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_canonical_is_refused() {
+    fn non_canonical_input_is_rejected() {
         // The first is RFC 3501's own example of a superfluous shift.
         for wire in [
             "&U,BTFw-&ZeVnLIqe-",
@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_broken_is_refused() {
+    fn malformed_input_is_rejected() {
         for wire in [
             &b"&"[..],
             b"a&",

@@ -112,19 +112,19 @@ mod tests {
     }
 
     #[test]
-    fn a_range_to_the_last_message_holds_it_even_from_beyond() {
+    fn range_to_star_always_includes_the_last_message() {
         assert_eq!(resolved("559:*", 100), [100..=559]);
         assert_eq!(resolved("*", 100), [100..=100]);
     }
 
     #[test]
-    fn in_an_empty_mailbox_the_star_is_nothing() {
+    fn star_matches_nothing_in_an_empty_mailbox() {
         assert!(read("*").unwrap().resolve(0).is_empty());
         assert!(!read("*").unwrap().is_within(0));
     }
 
     #[test]
-    fn numbers_beyond_the_mailbox_are_noticed() {
+    fn out_of_range_numbers_are_detected() {
         assert!(read("1:3,*").unwrap().is_within(3));
         assert!(!read("1:4").unwrap().is_within(3));
     }
@@ -132,12 +132,12 @@ mod tests {
     #[test]
     fn membership_follows_the_ranges() {
         let ranges = read("2:3,7,9:*").unwrap().resolve(9);
-        let held: Vec<u32> = (0..12).filter(|n| ranges.contains(*n)).collect();
-        assert_eq!(held, [2, 3, 7, 9]);
+        let members: Vec<u32> = (0..12).filter(|n| ranges.contains(*n)).collect();
+        assert_eq!(members, [2, 3, 7, 9]);
     }
 
     #[test]
-    fn broken_sets_are_refused() {
+    fn malformed_sets_are_rejected() {
         for text in [
             "",
             "0",

@@ -122,13 +122,13 @@ fn every_valid_command_is_understood_in_some_state() {
     for octets in VALID {
         let states = [SessionState::NotAuthenticated, SessionState::Selected];
         let is_refused = |event: &Event| matches!(event, Event::Fatal { .. } | Event::Rejected(_));
-        let understood = states
+        let is_parsed = states
             .iter()
             .any(|state| !events_of(*state, &[octets.as_bytes()]).iter().any(is_refused));
         let is_meant_to_fail = ["KOI8-R", "IDLE\r\nb", "LOGIN\r\n*"]
             .iter()
             .any(|mark| octets.contains(mark));
-        assert_eq!(understood, !is_meant_to_fail, "{octets:?}");
+        assert_eq!(is_parsed, !is_meant_to_fail, "{octets:?}");
     }
 }
 
@@ -136,12 +136,12 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(1_000))]
 
     #[test]
-    fn no_octets_make_it_panic(octets in prop::collection::vec(any::<u8>(), 0..400), state in state()) {
+    fn arbitrary_input_never_panics(octets in prop::collection::vec(any::<u8>(), 0..400), state in state()) {
         events_of(state, &[&octets]);
     }
 
     #[test]
-    fn commands_with_damage_do_not_make_it_panic_and_end_in_the_same_events_however_cut(
+    fn mutated_commands_yield_same_events_for_any_packet_split(
         octets in mutated(),
         state in state(),
         cuts in prop::collection::vec(any::<prop::sample::Index>(), 0..6),
@@ -159,7 +159,7 @@ proptest! {
     }
 
     #[test]
-    fn a_message_comes_as_it_was_sent(message in prop::collection::vec(1..=255_u8, 1..1_000), packet in 1..500_usize) {
+    fn appended_message_is_delivered_unchanged(message in prop::collection::vec(1..=255_u8, 1..1_000), packet in 1..500_usize) {
         let mut octets = format!("a APPEND INBOX {{{}+}}\r\n", message.len()).into_bytes();
         octets.extend_from_slice(&message);
         octets.extend_from_slice(b"\r\nb NOOP\r\n");
@@ -175,7 +175,7 @@ proptest! {
 
 proptest! {
     #[test]
-    fn messages_of_one_command_come_as_they_were_sent(
+    fn multiappend_messages_are_delivered_unchanged(
         messages in prop::collection::vec(prop::collection::vec(1..=255_u8, 1..200), 1..8),
         packet in 1..500_usize,
     ) {
@@ -205,16 +205,16 @@ proptest! {
 fn a_line_of_ten_megabytes_ends_the_connection_with_little_memory() {
     let mut machine = machine(SessionState::Selected);
     let mut events = Vec::new();
-    let mut taken = 0;
+    let mut bytes_accepted = 0;
     for _ in 0..10_000 {
         if !machine.wants_input() {
             break;
         }
         machine.handle_input(&[b'x'; 1_000]);
-        taken += 1_000;
+        bytes_accepted += 1_000;
         drain(&mut machine, &mut events);
     }
-    assert!(taken <= LINE_BYTES_MAX + 2_000, "{taken}");
+    assert!(bytes_accepted <= LINE_BYTES_MAX + 2_000, "{bytes_accepted}");
     assert!(matches!(events[..], [Event::Fatal { .. }]));
 }
 
@@ -230,7 +230,7 @@ fn a_command_of_many_literals_is_bounded() {
 }
 
 #[test]
-fn pipelined_commands_wait_and_hold_the_client_back() {
+fn pipelined_commands_apply_backpressure() {
     let mut machine = machine(SessionState::Selected);
     while machine.wants_input() {
         machine.handle_input(b"a NOOP\r\n");
@@ -244,7 +244,7 @@ fn pipelined_commands_wait_and_hold_the_client_back() {
 }
 
 #[test]
-fn a_session_that_waits_for_a_decision_gives_nothing_else() {
+fn no_events_are_emitted_while_a_decision_is_pending() {
     let mut machine = machine(SessionState::Selected);
     machine.handle_input(b"a APPEND INBOX {3+}\r\nabc\r\nb NOOP\r\n");
     assert!(matches!(machine.poll(), Some(Event::Append(_))));
@@ -258,28 +258,30 @@ fn no_password_shows_in_a_trace() {
     let mut machine = machine(SessionState::NotAuthenticated);
     machine
         .handle_input(b"a LOGIN ann hunter2\r\nb AUTHENTICATE PLAIN AGFubgBodW50ZXIy\r\nc LOGIN ann {7+}\r\nhunter2");
-    let mut seen = format!("{machine:?}");
+    let mut debug_output = format!("{machine:?}");
     while let Some(event) = machine.poll() {
-        seen += &format!("{event:?}{machine:?}");
+        debug_output += &format!("{event:?}{machine:?}");
     }
     assert!(
-        !seen.contains("hunter2") && !seen.contains("AGFubgBodW50ZXIy") && seen.contains("Login"),
-        "{seen}"
+        !debug_output.contains("hunter2")
+            && !debug_output.contains("AGFubgBodW50ZXIy")
+            && debug_output.contains("Login"),
+        "{debug_output}"
     );
 }
 
 #[test]
-fn the_messages_of_one_command_are_counted() {
+fn multiappend_message_count_is_limited() {
     let command = |messages: usize| format!("a APPEND INBOX{}\r\nb NOOP\r\n", " {1+}\r\nx".repeat(messages));
     let events_of = |messages| events_of(SessionState::Selected, &[command(messages).as_bytes()]);
-    let all = events_of(APPEND_MESSAGES_MAX);
+    let events_at_limit = events_of(APPEND_MESSAGES_MAX);
     assert!(matches!(
-        all[all.len() - 2..],
+        events_at_limit[events_at_limit.len() - 2..],
         [Event::AppendEnd { .. }, Event::Command(_)]
     ));
-    let more = events_of(APPEND_MESSAGES_MAX + 2);
-    let [.., Event::Rejected(rejected), Event::Command(_)] = &more[..] else {
-        panic!("{more:?}")
+    let events_over_limit = events_of(APPEND_MESSAGES_MAX + 2);
+    let [.., Event::Rejected(rejected), Event::Command(_)] = &events_over_limit[..] else {
+        panic!("{events_over_limit:?}")
     };
     assert_eq!(rejected.refusal.code, Some(Code::Limit));
     assert_eq!(rejected.tag.as_ref().map(imap_wire::Tag::as_str), Some("a"));

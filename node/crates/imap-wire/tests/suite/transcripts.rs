@@ -17,7 +17,7 @@ fn capability_changes_with_the_log_in() {
 }
 
 #[test]
-fn noop_and_logout_are_legal_at_once() {
+fn noop_and_logout_are_allowed_before_login() {
     transcript(
         "C: a NOOP
          S: a OK done
@@ -103,7 +103,7 @@ fn an_exchange_can_be_cancelled_and_bad_base64_ends_it() {
 }
 
 #[test]
-fn what_was_pipelined_behind_starttls_is_dropped() {
+fn input_pipelined_after_starttls_is_discarded() {
     transcript(
         "C= a STARTTLS\\r\\nb LOGIN ann secret\\r\\n
          S: a OK begin TLS
@@ -115,7 +115,7 @@ fn what_was_pipelined_behind_starttls_is_dropped() {
 }
 
 #[test]
-fn select_and_examine_tell_about_the_mailbox() {
+fn select_and_examine_report_mailbox_state() {
     transcript(
         "C: a LOGIN ann secret
          S: a OK logged in
@@ -184,7 +184,7 @@ fn list_and_lsub_match_names() {
 }
 
 #[test]
-fn status_answers_what_was_asked() {
+fn status_returns_requested_items() {
     selected_transcript(
         "C: a STATUS Sent (UIDNEXT MESSAGES)
          S: * STATUS Sent (UIDNEXT 1 MESSAGES 2)
@@ -212,7 +212,7 @@ fn append_streams_after_the_continuation() {
 }
 
 #[test]
-fn a_refused_append_never_becomes_commands() {
+fn rejected_append_literal_is_not_parsed_as_commands() {
     selected_transcript(
         "C: a APPEND Nowhere {5}
          S: a NO [TRYCREATE] there is no such mailbox
@@ -245,7 +245,7 @@ fn an_append_over_the_limit_is_refused_before_it_is_sent() {
 }
 
 #[test]
-fn an_append_is_only_whole_with_its_line() {
+fn append_completes_only_at_end_of_line() {
     selected_transcript(
         "C: a APPEND Sent {3}
          S: * OK to Sent {} 0
@@ -269,7 +269,7 @@ fn an_append_is_only_whole_with_its_line() {
 }
 
 #[test]
-fn one_append_brings_several_messages() {
+fn multiappend_delivers_several_messages() {
     selected_transcript(
         "C: a APPEND Sent (\\Seen) {5}
          S: * OK to Sent {\"\\\\Seen\"} 0
@@ -326,7 +326,7 @@ fn a_message_that_is_refused_after_others_gets_no_instead_of_a_continuation() {
 }
 
 #[test]
-fn what_follows_a_refused_message_of_several_never_becomes_commands() {
+fn remainder_of_rejected_multiappend_is_not_parsed_as_commands() {
     selected_transcript(
         "C= a APPEND Sent {1+}\\r\\n1 {1+}\\r\\n2 {1+}\\r\\n3 {10+}\\r\\nx LOGOUT\\r\\n {10+}\\r\\ny LOGOUT\\r\\n\\r\\nb NOOP\\r\\n
          S: * OK to Sent {} 0
@@ -362,7 +362,7 @@ fn append_before_log_in_is_refused_without_reading_it() {
 }
 
 #[test]
-fn search_finds_in_both_numberings() {
+fn search_returns_sequence_numbers_or_uids() {
     selected_transcript(
         "C: a SEARCH UNSEEN
          S: * SEARCH 1 3
@@ -486,7 +486,7 @@ fn namespace_and_id_are_answered() {
 }
 
 #[test]
-fn what_cannot_be_read_is_answered_under_its_tag_if_it_has_one() {
+fn unparsable_command_gets_tagged_reply_if_it_has_a_tag() {
     selected_transcript(
         "C: a
          S: a BAD expected a space at octet 2, not the end
@@ -521,7 +521,7 @@ fn a_collected_literal_over_the_limit_is_refused_or_ends_the_connection() {
 }
 
 #[test]
-fn another_protocol_is_sent_away() {
+fn non_imap_client_is_disconnected() {
     transcript(
         "C: GET / HTTP/1.1
          S: GET BAD unknown command

@@ -166,10 +166,10 @@ impl ClusterStatus {
             .filter_map(|report| report.seats.as_ref())
             .max_by_key(|seats| seats.as_of);
         numbers.extend(seats.iter().flat_map(|seats| &seats.groups));
-        let isolated = isolated(&reports().collect::<Vec<_>>());
+        let isolated = isolated_nodes(&reports().collect::<Vec<_>>());
         let allowed = reports().filter_map(|report| report.allowed.as_ref());
         let allowed = allowed.max_by_key(|allowed| allowed.level);
-        let needed = allowed.and_then(|allowed| allowed.program.clone());
+        let required_release = allowed.and_then(|allowed| allowed.program.clone());
         let status_of = |number| group_status(number, reports(), &isolated);
         let groups: Vec<GroupStatus> = numbers.into_iter().map(status_of).collect();
         let survival = Survival::of(&groups.iter().flat_map(GroupStatus::voters).collect::<Vec<_>>());
@@ -192,9 +192,9 @@ impl ClusterStatus {
         let nodes = answers
             .into_iter()
             .map(|(name, answer)| {
-                let unheard = isolated.get(&name).map(Vec::as_slice).unwrap_or_default();
+                let unreachable_from = isolated.get(&name).map(Vec::as_slice).unwrap_or_default();
                 // An older release can no longer start on that node, and reports the failure only on the node's own machine.
-                let answer = answer.map_err(|reason| match &needed {
+                let answer = answer.map_err(|reason| match &required_release {
                     Some(program) => format!("{reason}; if its holdfast is older than {program}, it cannot start"),
                     None => reason,
                 });
@@ -202,7 +202,7 @@ impl ClusterStatus {
                 let leads = replicas
                     .filter(|replica| replica.state == ReplicaState::Leader && replica.node == name)
                     .count();
-                NodeStatus::from_report(name, answer, unheard, leads)
+                NodeStatus::from_report(name, answer, unreachable_from, leads)
             })
             .collect();
         Self {
@@ -243,9 +243,9 @@ impl ClusterStatus {
     /// Whether the cluster is healthy, and certificates, sending, screening and the backup need no attention.
     #[must_use]
     pub fn is_healthy_without_warnings(&self) -> bool {
-        let is_screened = self.screening.is_empty() && self.filters.iter().all(|row| row.trouble.is_none());
+        let is_screening_healthy = self.screening.is_empty() && self.filters.iter().all(|row| row.trouble.is_none());
         self.is_healthy()
-            && is_screened
+            && is_screening_healthy
             && self.certificates.is_empty()
             && self.sending.is_empty()
             && self.held.is_empty()
@@ -256,7 +256,7 @@ impl ClusterStatus {
     /// no group has a second replica, being healthy is enough.
     #[must_use]
     pub fn can_stop_node(&self, node: &str) -> bool {
-        let voters = |group: &GroupStatus| group.replicas.iter().filter(|replica| replica.votes.any()).count();
+        let voters = |group: &GroupStatus| group.replicas.iter().filter(|replica| replica.votes.is_voter()).count();
         let is_single = self.groups.iter().all(|group| voters(group) <= 1);
         let is_needed = self.survival.service.nodes_not.iter().any(|needed| needed == node);
         self.is_healthy() && (is_single || !is_needed)
@@ -331,7 +331,7 @@ impl GroupStatus {
     /// Whether the group runs on one or two voters until its other replicas have caught up, as after `group recover`. The system
     /// group is exempt: if there are more nodes than voters, each extra node has a permanent learner.
     fn is_under_replicated(&self) -> bool {
-        let voters = self.replicas.iter().filter(|replica| replica.votes.any()).count();
+        let voters = self.replicas.iter().filter(|replica| replica.votes.is_voter()).count();
         self.group != 0 && voters <= 2 && voters < self.replicas.len()
     }
 
@@ -346,7 +346,7 @@ impl GroupStatus {
             node: replica.node.clone(),
             shelf: replica.shelf.clone(),
             is_live: replica.state != ReplicaState::Down,
-            is_given_up: replica.is_given_up,
+            is_abandoned: replica.is_given_up,
         };
         [|votes: Votes| votes.old, |votes: Votes| votes.new].map(|has_vote| {
             let voters = self.replicas.iter().filter(|replica| has_vote(replica.votes));
@@ -361,12 +361,12 @@ fn weaknesses<'a>(
     reports: impl Iterator<Item = &'a NodeReport>,
     nodes: usize,
 ) -> Vec<Weakness> {
-    let now = groups.iter().flat_map(GroupStatus::voters).flat_map(|(group, voters)| {
+    let currently_crowded = groups.iter().flat_map(GroupStatus::voters).flat_map(|(group, voters)| {
         let crowded = crowded_nodes(voters.into_iter().map(|voter| voter.node), nodes);
         crowded.into_iter().map(move |node| (group, node))
     });
     let mut by_node: BTreeMap<String, BTreeSet<u32>> = BTreeMap::new();
-    for (group, node) in now.chain(reports.flat_map(|report| report.crowding.clone())) {
+    for (group, node) in currently_crowded.chain(reports.flat_map(|report| report.crowding.clone())) {
         by_node.entry(node).or_default().insert(group);
     }
     let weakness = |(node, groups): (String, BTreeSet<u32>)| Weakness {
@@ -381,8 +381,8 @@ fn weaknesses<'a>(
 }
 
 /// Returns the nodes that most other answering nodes cannot reach, each with the nodes that cannot reach it.
-fn isolated(reports: &[&NodeReport]) -> BTreeMap<String, Vec<String>> {
-    let of = |node: &NodeReport| {
+fn isolated_nodes(reports: &[&NodeReport]) -> BTreeMap<String, Vec<String>> {
+    let isolation_entry = |node: &NodeReport| {
         let reporters = reports
             .iter()
             .filter(|other| other.dead_nodes.contains(&node.node) && other.node != node.node);
@@ -390,24 +390,24 @@ fn isolated(reports: &[&NodeReport]) -> BTreeMap<String, Vec<String>> {
         let others = reports.len() - 1;
         (reporters.len() * 2 > others).then(|| (node.node.clone(), reporters))
     };
-    reports.iter().filter_map(|node| of(node)).collect()
+    reports.iter().filter_map(|node| isolation_entry(node)).collect()
 }
 
 /// Describes the workers that have panicked recently, if any.
 fn describe_failing_workers(workers: &[WorkerRow]) -> Option<String> {
     let failing = workers.iter().filter(|worker| worker.state == WorkerState::Failing);
     let descriptions = failing.map(|worker| {
-        let why = worker.last_panic.as_deref().unwrap_or_default();
-        format!("worker {} is failing: {why}", worker.name)
+        let panic_message = worker.last_panic.as_deref().unwrap_or_default();
+        format!("worker {} is failing: {panic_message}", worker.name)
     });
     descriptions.reduce(|all, next| format!("{all}; {next}"))
 }
 
-fn isolation_reason(by: &[String]) -> String {
-    let verb = if by.len() == 1 { "does" } else { "do" };
+fn isolation_reason(unreachable_from: &[String]) -> String {
+    let verb = if unreachable_from.len() == 1 { "does" } else { "do" };
     format!(
         "{} {verb} not hear it: is its QUIC port (UDP) open in the firewall?",
-        by.join(", ")
+        unreachable_from.join(", ")
     )
 }
 
@@ -425,10 +425,10 @@ fn group_status<'a>(
     let rows: Vec<(bool, &ReplicaRow)> = rows.collect();
     let live = rows.iter().filter(|(is_live, _)| *is_live);
     let live: BTreeMap<u64, &ReplicaRow> = live.map(|(_, row)| (row.replica, *row)).collect();
-    let best = rows
+    let most_current = rows
         .iter()
         .max_by_key(|(is_live, row)| (*is_live, row.term, row.applied_index));
-    let mut members = best.map(|(_, row)| row.members.clone()).unwrap_or_default();
+    let mut members = most_current.map(|(_, row)| row.members.clone()).unwrap_or_default();
     members.sort();
     let votes = |member: &MemberRow| Votes {
         old: member.voted,
@@ -450,7 +450,7 @@ fn group_status<'a>(
         let state = match row {
             None => ReplicaState::Down,
             Some(_) if leader == Some(member.replica) => ReplicaState::Leader,
-            Some(_) if votes(member).any() => ReplicaState::Follower,
+            Some(_) if votes(member).is_voter() => ReplicaState::Follower,
             Some(_) => ReplicaState::Learner,
         };
         let lag = row
@@ -467,10 +467,10 @@ fn group_status<'a>(
         }
     };
     let replicas: Vec<ReplicaStatus> = members.iter().map(replica).collect();
-    let at = replicas.iter().find(|replica| Some(replica.replica) == leader);
+    let leader_replica = replicas.iter().find(|replica| Some(replica.replica) == leader);
     GroupStatus {
         group: number,
-        leader: at.map(|replica| format!("{}/{}", replica.node, replica.shelf)),
+        leader: leader_replica.map(|replica| format!("{}/{}", replica.node, replica.shelf)),
         is_changing: members.iter().any(|member| member.voted != member.votes),
         replicas,
     }

@@ -69,7 +69,7 @@ fn status(third: Result<NodeReport, String>) -> ClusterStatus {
 
 #[test]
 fn latest_resize_goal_and_missing_added_group_are_reported() {
-    let told = |latest, groups: &[u32]| {
+    let status_with_goal = |latest, groups: &[u32]| {
         let answers = [("n1", 1, 1), ("n2", 3, latest), ("n3", 2, 1)].into_iter().zip(1..);
         let answers = answers.map(|((node, as_of, voters), replica)| {
             let goal = SeatGoalRow {
@@ -91,12 +91,12 @@ fn latest_resize_goal_and_missing_added_group_are_reported() {
         });
         ClusterStatus::from_reports(answers.collect(), 0)
     };
-    assert!(told(3, &[0]).is_healthy() && !told(5, &[0]).is_healthy());
+    assert!(status_with_goal(3, &[0]).is_healthy() && !status_with_goal(5, &[0]).is_healthy());
     assert_eq!(
-        told(5, &[0]).resizing.unwrap().pending,
+        status_with_goal(5, &[0]).resizing.unwrap().pending,
         ["the voters of the directory go from 3 to 5"]
     );
-    assert_eq!(told(3, &[0, 7]).survival.service.without_majority, [7]);
+    assert_eq!(status_with_goal(3, &[0, 7]).survival.service.without_majority, [7]);
 }
 
 #[test]
@@ -127,7 +127,7 @@ fn membership_change_needs_majorities_of_old_and_new_voters() {
             .for_each(|(member, votes)| (member.voted, member.votes) = votes);
         report
     };
-    let of = |votes: [(bool, bool); 3], third_is_up: bool| {
+    let status_with_votes = |votes: [(bool, bool); 3], third_is_up: bool| {
         let third = changing("n3", 3, false, votes);
         let answers = vec![
             ("n1".to_owned(), Ok(changing("n1", 1, true, votes))),
@@ -140,23 +140,23 @@ fn membership_change_needs_majorities_of_old_and_new_voters() {
         ClusterStatus::from_reports(answers, 0)
     };
     let stays = (true, true);
-    let joins = of([stays, stays, (false, true)], true);
+    let joins = status_with_votes([stays, stays, (false, true)], true);
     assert!(joins.groups[0].is_changing && joins.all_groups_have_leader());
     assert_eq!(
         joins.survives_now,
         "the loss of one node of n3 (not n1, n2), or of one shelf of n3/a (not n1/a, n2/a)"
     );
     // Two of the new voters are running, but only one of the old voters.
-    let stuck = of([stays, (false, true), stays], false);
+    let stuck = status_with_votes([stays, (false, true), stays], false);
     assert!(!stuck.all_groups_have_leader());
     assert_eq!(stuck.survives_now, "nothing; without a majority already: group 0");
     // A learner that is down does not reduce fault tolerance.
-    let learns = of([stays, stays, (false, false)], false);
+    let learns = status_with_votes([stays, stays, (false, false)], false);
     assert!(!learns.groups[0].is_changing && learns.all_groups_have_leader());
     assert_eq!(learns.survives_now, "no loss of a node or shelf");
     // A learner of the directory is permanent. Any other group lacks a replica until its learner has caught up, although nothing
     // is down.
-    let mut learns = of([stays, stays, (false, false)], true);
+    let mut learns = status_with_votes([stays, stays, (false, false)], true);
     assert!(learns.is_healthy());
     learns.groups[0].group = 1;
     assert!(!learns.is_healthy());
@@ -164,7 +164,7 @@ fn membership_change_needs_majorities_of_old_and_new_voters() {
 
 #[test]
 fn replicas_of_an_isolated_node_are_down() {
-    let deaf = |node: &str, replica, dead: &[&str]| NodeReport {
+    let report_with_dead_peers = |node: &str, replica, dead: &[&str]| NodeReport {
         dead_nodes: dead.iter().map(|node| (*node).to_owned()).collect(),
         ..report(node, replica, false, 4, 9)
     };
@@ -172,14 +172,14 @@ fn replicas_of_an_isolated_node_are_down() {
         dead_nodes: vec!["n3".to_owned()],
         ..report("n1", 1, true, 4, 9)
     };
-    let of = |reports: Vec<NodeReport>| {
+    let status_from = |reports: Vec<NodeReport>| {
         let answers = reports.into_iter().map(|report| (report.node.clone(), Ok(report)));
         ClusterStatus::from_reports(answers.collect(), 0)
     };
-    let one = of(vec![
+    let one = status_from(vec![
         leader.clone(),
-        deaf("n2", 2, &["n3"]),
-        deaf("n3", 3, &["n1", "n2"]),
+        report_with_dead_peers("n2", 2, &["n3"]),
+        report_with_dead_peers("n3", 3, &["n1", "n2"]),
     ]);
     assert!(one.all_groups_have_leader() && !one.is_healthy());
     assert_eq!(one.nodes[2].state, NodeState::Isolated);
@@ -193,13 +193,17 @@ fn replicas_of_an_isolated_node_are_down() {
     assert_eq!(one.groups[0].replicas[2].state, ReplicaState::Down);
     assert_eq!(one.survives_now, "no loss of a node or shelf");
     // One broken link between two of three nodes isolates no node.
-    let path = of(vec![leader, deaf("n2", 2, &[]), deaf("n3", 3, &["n1"])]);
+    let path = status_from(vec![
+        leader,
+        report_with_dead_peers("n2", 2, &[]),
+        report_with_dead_peers("n3", 3, &["n1"]),
+    ]);
     assert!(path.nodes.iter().all(|node| node.state == NodeState::Up));
     // With all links broken, every group is reported with its replicas, and without a leader.
-    let nobody = of(vec![
-        deaf("n1", 1, &["n2", "n3"]),
-        deaf("n2", 2, &["n1", "n3"]),
-        deaf("n3", 3, &["n1", "n2"]),
+    let nobody = status_from(vec![
+        report_with_dead_peers("n1", 1, &["n2", "n3"]),
+        report_with_dead_peers("n2", 2, &["n1", "n3"]),
+        report_with_dead_peers("n3", 3, &["n1", "n2"]),
     ]);
     assert!(!nobody.all_groups_have_leader());
     assert_eq!(nobody.groups[0].replicas.len(), 3);
@@ -208,7 +212,7 @@ fn replicas_of_an_isolated_node_are_down() {
 
 #[test]
 fn failing_worker_is_reported_as_unhealthy() {
-    let with = |state| {
+    let status_with_worker_state = |state| {
         let mut third = report("n3", 3, false, 4, 9);
         third.workers.push(WorkerRow {
             name: "queue".to_owned(),
@@ -218,8 +222,8 @@ fn failing_worker_is_reported_as_unhealthy() {
         });
         status(Ok(third))
     };
-    assert!(with(WorkerState::Running).is_healthy());
-    let failing = with(WorkerState::Failing);
+    assert!(status_with_worker_state(WorkerState::Running).is_healthy());
+    let failing = status_with_worker_state(WorkerState::Failing);
     assert!(!failing.is_healthy());
     assert_eq!(
         failing.nodes[2].reason.as_deref(),
@@ -254,11 +258,11 @@ fn wrong_clock_is_reported_as_unhealthy() {
 
 #[test]
 fn down_node_is_reported_with_the_required_release() {
-    let at = |level, program: Option<&str>| LevelRow {
+    let level_row = |level, program: Option<&str>| LevelRow {
         level,
         program: program.map(str::to_owned),
     };
-    let of = |levels: [LevelRow; 2]| {
+    let status_with_levels = |levels: [LevelRow; 2]| {
         let [first, second] = levels.map(|allowed| NodeReport {
             allowed: Some(allowed),
             ..report("n1", 1, true, 4, 9)
@@ -273,20 +277,23 @@ fn down_node_is_reported_with_the_required_release() {
             .reason
             .clone()
     };
-    assert_eq!(of([at(0, None), at(0, None)]).as_deref(), Some("no answer"));
-    // One node does not know the new level yet.
-    let told = of([at(2, Some("0.3.0")), at(1, Some("0.2.0"))]);
     assert_eq!(
-        told.as_deref(),
+        status_with_levels([level_row(0, None), level_row(0, None)]).as_deref(),
+        Some("no answer")
+    );
+    // One node does not know the new level yet.
+    let mixed_level_result = status_with_levels([level_row(2, Some("0.3.0")), level_row(1, Some("0.2.0"))]);
+    assert_eq!(
+        mixed_level_result.as_deref(),
         Some("no answer; if its holdfast is older than 0.3.0, it cannot start")
     );
 }
 
 #[test]
 fn node_can_stop_if_cluster_is_healthy_and_groups_keep_quorum() {
-    let spared = |status: &ClusterStatus| ["n1", "n2", "n3"].map(|node| status.can_stop_node(node));
-    assert_eq!(spared(&status(Ok(report("n3", 3, false, 4, 9)))), [true; 3]);
-    assert_eq!(spared(&status(Err("refused".to_owned()))), [false; 3]);
+    let stoppable_nodes = |status: &ClusterStatus| ["n1", "n2", "n3"].map(|node| status.can_stop_node(node));
+    assert_eq!(stoppable_nodes(&status(Ok(report("n3", 3, false, 4, 9)))), [true; 3]);
+    assert_eq!(stoppable_nodes(&status(Err("refused".to_owned()))), [false; 3]);
     // Two of three replicas are on one node.
     let crowded = |node: &str, replica, leads| {
         let mut report = report(node, replica, leads, 4, 9);
@@ -310,7 +317,7 @@ fn node_can_stop_if_cluster_is_healthy_and_groups_keep_quorum() {
     assert!(of_three.all_groups_have_leader() && !of_three.is_healthy());
     assert_eq!(
         of_three.weakened[0].reason,
-        "n1 has or gets several replicas of group 0, and another node has none"
+        "n1 has, or is about to receive, several replicas of group 0, and another node has none"
     );
     let crowded = ClusterStatus::from_reports(answers, 0);
     assert!(crowded.is_healthy());
@@ -345,11 +352,11 @@ fn unreported_group_has_no_leader() {
 
 #[test]
 fn group_count_comes_from_bootstrap_not_the_cluster_file() {
-    let founded = NodeReport {
+    let bootstrapped_report = NodeReport {
         last_group: Some(0),
         ..report("n1", 1, true, 4, 9)
     };
-    let status = ClusterStatus::from_reports(vec![("n1".to_owned(), Ok(founded))], 32);
+    let status = ClusterStatus::from_reports(vec![("n1".to_owned(), Ok(bootstrapped_report))], 32);
     assert_eq!(status.groups.len(), 1);
 }
 

@@ -56,17 +56,17 @@ impl Selftest {
         roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
         let public = connector(roots.clone())?;
         roots.add(tls::authority_certificate(authority)?)?;
-        let with_own = connector(roots)?;
+        let cluster_ca_connector = connector(roots)?;
         Ok(Self {
             public,
-            with_cluster_ca: with_own,
+            with_cluster_ca: cluster_ca_connector,
         })
     }
 
     /// Tries every port of every node, once.
     pub async fn run(&self, config: &ClusterConfig) -> Report {
-        let of_nodes = join_all(config.nodes.iter().map(|node| self.probe_node(config, node))).await;
-        Report::from_checks(of_nodes.concat())
+        let checks_per_node = join_all(config.nodes.iter().map(|node| self.probe_node(config, node))).await;
+        Report::from_checks(checks_per_node.concat())
     }
 
     async fn probe_node(&self, config: &ClusterConfig, node: &NodeConfig) -> Vec<Check> {

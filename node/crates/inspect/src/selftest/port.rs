@@ -112,7 +112,7 @@ impl Port {
         let node = &with_assumed_listeners(config, node);
         let mut ports = Vec::new();
         for service in Service::ALL {
-            let (clear, secure) = service.listeners();
+            let (plaintext_listener, secure) = service.listeners();
             let modes: &[Mode] = match service {
                 Service::MtaSts => {
                     ports.extend(Self::for_mta_sts(config, node));
@@ -123,7 +123,7 @@ impl Port {
                 Service::Web => &[Mode::Plaintext],
                 _ => &[Mode::Plaintext, Mode::StartTls],
             };
-            ports.extend(Self::for_listener(config, node, service, clear, modes));
+            ports.extend(Self::for_listener(config, node, service, plaintext_listener, modes));
             ports.extend(secure.and_then(|secure| Self::for_listener(config, node, service, secure, &[Mode::Tls])));
         }
         ports
@@ -156,13 +156,16 @@ impl Port {
         listener: Listener,
         modes: &'static [Mode],
     ) -> Option<Self> {
-        let at = node.listeners.get(&listener);
-        let number = at.map_or(node.base_port.saturating_add(listener.standard_port()), |at| at.port);
-        if at.is_none() && (listener.is_web() || node.listeners.values().any(|other| other.port == number)) {
+        let binding = node.listeners.get(&listener);
+        let number = binding.map_or(node.base_port.saturating_add(listener.standard_port()), |binding| {
+            binding.port
+        });
+        if binding.is_none() && (listener.is_web() || node.listeners.values().any(|other| other.port == number)) {
             return None;
         }
-        let host = at.and_then(|at| client_address(&node.host, at));
-        let name = MailRole::of(listener).map_or(&config.service.names[0], |role| config.service.name_for(role));
+        let host = binding.and_then(|binding| client_address(&node.host, binding));
+        let name =
+            MailRole::for_listener(listener).map_or(&config.service.names[0], |role| config.service.name_for(role));
         Some(Self {
             node: node.name.to_string(),
             service,
@@ -181,10 +184,13 @@ fn with_assumed_listeners(config: &ClusterConfig, node: &NodeConfig) -> NodeConf
     let mut node = node.clone();
     if node.state_dir.as_os_str().is_empty() {
         let first = &config.nodes[0];
-        for (listener, at) in &first.listeners {
-            let port = at.port.saturating_sub(first.base_port).saturating_add(node.base_port);
-            let is_local = client_address(&first.host, at).is_none();
-            let bind = if is_local { at.bind.clone() } else { Vec::new() };
+        for (listener, binding) in &first.listeners {
+            let port = binding
+                .port
+                .saturating_sub(first.base_port)
+                .saturating_add(node.base_port);
+            let is_local = client_address(&first.host, binding).is_none();
+            let bind = if is_local { binding.bind.clone() } else { Vec::new() };
             node.listeners.insert(*listener, ListenerBinding { bind, port });
         }
     }
@@ -192,18 +198,21 @@ fn with_assumed_listeners(config: &ClusterConfig, node: &NodeConfig) -> NodeConf
 }
 
 /// The address at which clients reach a listener of `host`; `None` if it serves only its own machine.
-fn client_address(host: &str, at: &ListenerBinding) -> Option<String> {
-    let own: Option<IpAddr> = host.parse().ok();
-    if at.bind.is_empty()
-        || at
+fn client_address(host: &str, binding: &ListenerBinding) -> Option<String> {
+    let host_ip: Option<IpAddr> = host.parse().ok();
+    if binding.bind.is_empty()
+        || binding
             .bind
             .iter()
-            .any(|bound| bound.is_unspecified() || Some(*bound) == own)
+            .any(|bound| bound.is_unspecified() || Some(*bound) == host_ip)
     {
         return Some(host.to_owned());
     }
-    let is_here = host == "localhost" || own.is_some_and(|own| own.is_loopback());
-    let bound = at.bind.iter().find(|bound| is_here || !bound.is_loopback());
+    let is_loopback_host = host == "localhost" || host_ip.is_some_and(|host_ip| host_ip.is_loopback());
+    let bound = binding
+        .bind
+        .iter()
+        .find(|bound| is_loopback_host || !bound.is_loopback());
     bound.map(IpAddr::to_string)
 }
 
@@ -229,7 +238,7 @@ mod tests {
         submission = { port = 25 }
     "#;
 
-    fn tried(config: &ClusterConfig, node: &NodeConfig) -> Vec<String> {
+    fn probed_ports(config: &ClusterConfig, node: &NodeConfig) -> Vec<String> {
         let line = |port: Port| format!("{} at {}:{} {}", port.name, port.host, port.number, port.is_enabled);
         Port::all_for_node(config, node).into_iter().map(line).collect()
     }
@@ -245,7 +254,7 @@ mod tests {
             "mail.a.org at n1.a.org:25 true",
             "mail.a.org at n1.a.org:465 true",
         ];
-        assert_eq!(tried(&config, &config.nodes[0]), expected);
+        assert_eq!(probed_ports(&config, &config.nodes[0]), expected);
         let added = NodeConfig {
             host: "n2.a.org".to_owned(),
             state_dir: PathBuf::new(),
@@ -258,6 +267,6 @@ mod tests {
             "mail.a.org at n2.a.org:1110 false",
             "mail.a.org at n2.a.org:1995 false",
         ];
-        assert_eq!(tried(&config, &added)[1..4], expected);
+        assert_eq!(probed_ports(&config, &added)[1..4], expected);
     }
 }

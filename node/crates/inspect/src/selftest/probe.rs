@@ -12,7 +12,7 @@ use tokio_rustls::TlsConnector;
 
 use super::port::{Mode, Port, Service};
 use super::report::{Check, State};
-use crate::limits::{PROBE_ACCEPTED_WITHIN, PROBE_ANSWER_BYTES_MAX, PROBE_TALK_WITHIN};
+use crate::limits::{PROBE_ANSWER_BYTES_MAX, PROBE_CONNECT_TIMEOUT, PROBE_SESSION_TIMEOUT};
 
 /// The PROXY header that a load balancer sends for its own connections.
 const PROXY_LOCAL_HEADER: &[u8] = b"\r\n\r\n\0\r\nQUIT\n\x20\0\0\0";
@@ -64,7 +64,7 @@ const SMTP: Dialect = Dialect {
 pub(super) async fn probe(port: Port, tls: &TlsConnector, service: &ServiceConfig) -> Vec<Check> {
     let mut results = Vec::new();
     // The state of the modes that the probe did not reach.
-    let rest = match (connect(&port).await, port.is_enabled) {
+    let fallback_state = match (connect(&port).await, port.is_enabled) {
         (Err(_), false) => (State::Off, None),
         (Ok(_), false) => (
             State::Open,
@@ -73,7 +73,7 @@ pub(super) async fn probe(port: Port, tls: &TlsConnector, service: &ServiceConfi
         (Err(reason), true) => (State::Closed, Some(reason)),
         (Ok(stream), true) => {
             let session_result = timeout(
-                PROBE_TALK_WITHIN,
+                PROBE_SESSION_TIMEOUT,
                 Box::pin(run_session(stream, &port, tls, service, &mut results)),
             )
             .await;
@@ -89,13 +89,13 @@ pub(super) async fn probe(port: Port, tls: &TlsConnector, service: &ServiceConfi
         state,
         reason,
     };
-    let states = results.into_iter().chain(std::iter::repeat(rest));
+    let states = results.into_iter().chain(std::iter::repeat(fallback_state));
     port.modes.iter().zip(states).map(check).collect()
 }
 
 async fn connect(port: &Port) -> Result<TcpStream, Reason> {
     match timeout(
-        PROBE_ACCEPTED_WITHIN,
+        PROBE_CONNECT_TIMEOUT,
         TcpStream::connect((port.host.as_str(), port.number)),
     )
     .await
@@ -143,13 +143,13 @@ async fn run_session(
     } else {
         let mut lines = Lines::new(stream);
         lines.read_greeting(&dialect).await?;
-        let in_clear = match lines.offers_password(&dialect).await? {
+        let plaintext_result = match lines.offers_password(&dialect).await? {
             _ if !has_passwords => (State::Ok, None),
             false => (State::NoLogin, None),
             true if service.plaintext_passwords_from.contains(local_ip) => (State::LocalLogin, None),
             true => (State::Failed, Some("the server asks for passwords without encryption")),
         };
-        results.extend(port.modes.contains(&Mode::Plaintext).then_some(in_clear));
+        results.extend(port.modes.contains(&Mode::Plaintext).then_some(plaintext_result));
         let started = lines.exchange(dialect.start_tls, |_| true).await;
         started.map_err(|_| "the server does not start TLS")?;
         Lines::new(tls_handshake(lines.0.into_inner(), port, tls).await?)
@@ -211,11 +211,12 @@ async fn tls_handshake(
 ) -> Result<tokio_rustls::client::TlsStream<TcpStream>, Reason> {
     let name = ServerName::try_from(port.name.to_string()).map_err(|_| "no certificate can have the service's name")?;
     tls.connect(name, stream).await.map_err(|error| {
-        let Some(rustls::Error::InvalidCertificate(wrong)) = error.get_ref().and_then(|inner| inner.downcast_ref())
+        let Some(rustls::Error::InvalidCertificate(certificate_error)) =
+            error.get_ref().and_then(|inner| inner.downcast_ref())
         else {
             return "the TLS handshake fails";
         };
-        match wrong {
+        match certificate_error {
             CertificateError::ExpiredContext { .. } => "the certificate has expired",
             CertificateError::NotValidYetContext { .. } => "the certificate is not valid yet",
             CertificateError::NotValidForNameContext { .. } if port.service == Service::MtaSts => {
@@ -285,7 +286,7 @@ mod tests {
     use super::*;
 
     /// The result of a probe from an external network, for an IMAP port that sends `server_output` and then nothing more.
-    async fn measured(said: String, is_on: bool) -> Vec<(State, Option<Reason>)> {
+    async fn probe_results(server_output: String, is_listener_enabled: bool) -> Vec<(State, Option<Reason>)> {
         let shape = demo::DemoShape {
             nodes: 1,
             shelves: 1,
@@ -297,12 +298,12 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let port = Port {
             number: listener.local_addr().unwrap().port(),
-            is_enabled: is_on,
+            is_enabled: is_listener_enabled,
             ..Port::all_for_node(&config, &config.nodes[0]).remove(0)
         };
         tokio::spawn(async move {
             let (mut stream, _) = listener.accept().await?;
-            stream.write_all(said.as_bytes()).await?;
+            stream.write_all(server_output.as_bytes()).await?;
             stream.shutdown().await?;
             stream.read_to_end(&mut Vec::new()).await
         });
@@ -313,30 +314,30 @@ mod tests {
 
     #[tokio::test]
     async fn i21_each_encryption_mode_of_a_port_has_its_own_state() {
-        let said =
+        let server_output =
             |capabilities: &str, rest: &str| format!("* OK\r\n* CAPABILITY {capabilities}\r\na OK\r\n{rest}\r\n");
         let failed = |reason| (State::Failed, Some(reason));
         assert_eq!(
-            measured(said("LOGINDISABLED", "b BAD"), true).await,
+            probe_results(server_output("LOGINDISABLED", "b BAD"), true).await,
             [(State::NoLogin, None), failed("the server does not start TLS")]
         );
         assert_eq!(
-            measured(said("AUTH=PLAIN", "b OK"), true).await,
+            probe_results(server_output("AUTH=PLAIN", "b OK"), true).await,
             [
                 failed("the server asks for passwords without encryption"),
                 failed("the TLS handshake fails")
             ]
         );
         assert_eq!(
-            measured("* BYE <b>\r\n".to_owned(), true).await,
+            probe_results("* BYE <b>\r\n".to_owned(), true).await,
             [failed("the server rejects clients"); 2]
         );
-        let long = said(&"x".repeat(PROBE_ANSWER_BYTES_MAX as usize), "b OK");
-        assert_eq!(measured(long, true).await, [failed(CONNECTION_LOST); 2]);
+        let long = server_output(&"x".repeat(PROBE_ANSWER_BYTES_MAX as usize), "b OK");
+        assert_eq!(probe_results(long, true).await, [failed(CONNECTION_LOST); 2]);
     }
 
     #[tokio::test]
     async fn i33_disabled_port_is_probed_not_assumed_closed() {
-        assert_eq!(measured(String::new(), false).await[0].0, State::Open);
+        assert_eq!(probe_results(String::new(), false).await[0].0, State::Open);
     }
 }

@@ -124,12 +124,12 @@ impl Report {
         };
         let answering = nodes(|state| !matches!(state, State::Closed | State::Off));
         let away = &nodes(|state| state == State::Closed) - &answering;
-        let present = || checks.iter().filter(|check| !away.contains(&check.node));
+        let reachable_checks = || checks.iter().filter(|check| !away.contains(&check.node));
         let mut findings = Vec::from_iter(away.iter().map(|node| format!("Server {node} does not answer.")));
-        findings.extend(faults(present()));
+        findings.extend(faults(reachable_checks()));
         let shown = match answering.is_empty() {
             true => Vec::from_iter(&checks),
-            false => present().collect(),
+            false => reachable_checks().collect(),
         };
         // An MTA-STS fault counts as impaired, not down: an enforced policy with a wrong MX certificate blocks only the senders
         // that follow the policy.
@@ -190,10 +190,10 @@ fn faults<'a>(checks: impl Iterator<Item = &'a Check>) -> Vec<String> {
 
 fn row(service: Service, checks: &[&Check]) -> Option<Row> {
     let cells = Mode::ALL.map(|mode| {
-        let here = checks
+        let cell_checks = checks
             .iter()
             .filter(|check| (check.service, check.mode) == (service, mode));
-        cell(&Vec::from_iter(here.copied()))
+        cell(&Vec::from_iter(cell_checks.copied()))
     });
     cells.iter().any(Option::is_some).then_some(Row { service, cells })
 }
@@ -221,7 +221,7 @@ mod tests {
     use super::State::{Closed, Failed, LocalLogin, NoLogin, Off};
     use super::*;
 
-    const WELL: [State; 3] = [NoLogin, State::Ok, State::Ok];
+    const HEALTHY: [State; 3] = [NoLogin, State::Ok, State::Ok];
 
     /// Builds a report for nodes n1, n2 and so on, with the given IMAP states.
     fn report(nodes: &[[State; 3]]) -> Report {
@@ -239,15 +239,15 @@ mod tests {
         Report::from_checks(checks.collect())
     }
 
-    fn words(report: &Report) -> Vec<&str> {
+    fn cell_labels(report: &Report) -> Vec<&str> {
         let cells = report.rows[0].cells.iter().flatten();
         cells.map(|cell| cell.words.as_str()).collect()
     }
 
     #[test]
     fn unreachable_node_is_reported_once_and_hides_no_other_fault() {
-        let report = report(&[WELL, [Closed; 3], [NoLogin, State::Ok, Closed]]);
-        assert_eq!(words(&report), ["no log-in", "OK", "closed at n3"]);
+        let report = report(&[HEALTHY, [Closed; 3], [NoLogin, State::Ok, Closed]]);
+        assert_eq!(cell_labels(&report), ["no log-in", "OK", "closed at n3"]);
         assert_eq!(
             report.findings,
             ["Server n2 does not answer.", "Port 993 of server n3: why."]
@@ -259,7 +259,10 @@ mod tests {
     fn disabled_port_is_no_fault_but_all_ports_closed_is() {
         assert_eq!(report(&[[Off; 3], [Off; 3]]).verdict, Verdict::Ok);
         let silent = report(&[[Off, Off, Closed]; 2]);
-        assert_eq!(words(&silent), ["closed on purpose", "closed on purpose", "closed"]);
+        assert_eq!(
+            cell_labels(&silent),
+            ["closed on purpose", "closed on purpose", "closed"]
+        );
         assert_eq!(silent.verdict, Verdict::Down);
     }
 

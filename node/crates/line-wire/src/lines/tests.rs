@@ -16,15 +16,15 @@ static RULES: Rules = Rules {
     allows_unsolicited: false,
 };
 
-type Toy = Lines<&'static str, &'static str, ()>;
+type TestLines = Lines<&'static str, &'static str, ()>;
 
-fn open() -> (Toy, Instant) {
+fn open() -> (TestLines, Instant) {
     let now = Instant::now();
     (Lines::new(&RULES, now), now)
 }
 
 /// Feeds `input` and returns the resulting items, until more input is needed.
-fn read(lines: &mut Toy, input: &[u8], now: Instant) -> Vec<String> {
+fn read(lines: &mut TestLines, input: &[u8], now: Instant) -> Vec<String> {
     assert_eq!(lines.receive(input, now), input.len());
     let text = |line: &[u8]| String::from_utf8_lossy(line).into_owned();
     let step = |read| match read {
@@ -35,7 +35,7 @@ fn read(lines: &mut Toy, input: &[u8], now: Instant) -> Vec<String> {
 }
 
 #[test]
-fn lines_are_read_one_by_one_however_they_are_cut() {
+fn lines_are_read_in_order_regardless_of_chunking() {
     let (mut lines, now) = open();
     assert_eq!(read(&mut lines, b"NOOP\r\nQU", now), ["NOOP"]);
     assert_eq!(read(&mut lines, b"IT\r", now), [""; 0]);
@@ -56,7 +56,7 @@ fn an_overlong_line_is_one_fault_and_the_next_line_is_read() {
 }
 
 #[test]
-fn the_one_line_behind_a_challenge_is_a_response_or_a_fault() {
+fn line_after_a_challenge_is_a_response_or_a_fault() {
     let (mut lines, now) = open();
     lines.challenge("+ ", b"Username:");
     assert_eq!(&lines.take_output()[..], b"+ VXNlcm5hbWU6\r\n");
@@ -74,11 +74,11 @@ fn the_one_line_behind_a_challenge_is_a_response_or_a_fault() {
 }
 
 #[test]
-fn while_a_question_is_open_or_replies_wait_nothing_is_read_and_input_is_bounded() {
+fn pending_question_or_unsent_output_pauses_reading_and_bounds_input() {
     let (mut lines, now) = open();
     lines.ask("may I?", "asked");
     assert_eq!(lines.receive(&b"NOOP\r\n".repeat(20), now), RULES.input_bytes_max);
-    assert!(lines.read().is_none() && lines.room() == 0);
+    assert!(lines.read().is_none() && lines.input_capacity() == 0);
     lines.question = None;
     lines.output.extend_from_slice(&[b'x'; 100]);
     assert!(lines.read().is_none());
@@ -87,23 +87,23 @@ fn while_a_question_is_open_or_replies_wait_nothing_is_read_and_input_is_bounded
 }
 
 #[test]
-fn what_came_in_clear_text_is_dropped_before_tls() {
+fn plaintext_input_is_discarded_before_tls() {
     let (mut lines, now) = open();
     assert_eq!(lines.tls_started(now), Err(WrongAnswer));
     lines.receive(b"evil\r\n", now);
     lines.await_handshake();
-    assert_eq!((lines.receive(b"evil\r\n", now), lines.room()), (0, 0));
+    assert_eq!((lines.receive(b"evil\r\n", now), lines.input_capacity()), (0, 0));
     assert_eq!(lines.tls_started(now), Ok(()));
     assert_eq!(read(&mut lines, b"good\r\n", now), ["good"]);
 }
 
 #[test]
-fn one_too_many_ends_the_connection_and_the_first_cause_counts() {
-    type Count = fn(&mut Toy);
+fn exceeding_an_error_limit_closes_with_the_first_cause() {
+    type Count = fn(&mut TestLines);
     let counts: [(Count, usize, &str); 3] = [
-        (Toy::count_error, 3, "Close(Errors)"),
-        (Toy::count_unknown_command, 2, "Close(UnknownCommands)"),
-        (Toy::count_auth_failure, 2, "Close(AuthFailures)"),
+        (TestLines::count_error, 3, "Close(Errors)"),
+        (TestLines::count_unknown_command, 2, "Close(UnknownCommands)"),
+        (TestLines::count_auth_failure, 2, "Close(AuthFailures)"),
     ];
     for (count, times, close) in counts {
         let (mut lines, now) = open();
@@ -116,7 +116,7 @@ fn one_too_many_ends_the_connection_and_the_first_cause_counts() {
 }
 
 #[test]
-fn a_node_that_stops_waits_for_a_body_and_for_nothing_else() {
+fn shutdown_waits_only_for_a_body_in_progress() {
     let (mut lines, now) = open();
     lines.begin_body(());
     lines.shut_down();
@@ -132,8 +132,8 @@ fn a_node_that_stops_waits_for_a_body_and_for_nothing_else() {
 }
 
 #[test]
-fn who_is_locked_out_hears_so_at_once_only_where_the_protocol_has_that() {
-    static UNASKED: Rules = Rules {
+fn lockout_is_immediate_only_if_unsolicited_replies_are_allowed() {
+    static UNSOLICITED_RULES: Rules = Rules {
         allows_unsolicited: true,
         ..RULES
     };
@@ -141,13 +141,13 @@ fn who_is_locked_out_hears_so_at_once_only_where_the_protocol_has_that() {
     lines.lock_out();
     assert!(lines.read().is_none());
     assert_eq!(read(&mut lines, b"NOOP\r\n", now)[0], "Close(LockedOut)");
-    let mut lines = Toy::new(&UNASKED, now);
+    let mut lines = TestLines::new(&UNSOLICITED_RULES, now);
     lines.lock_out();
     assert!(matches!(lines.read(), Some(Read::Close(Cause::LockedOut))));
 }
 
 #[test]
-fn neither_a_line_nor_a_body_can_be_dripped_for_ever() {
+fn trickled_line_or_body_times_out() {
     let (mut lines, now) = open();
     assert_eq!(lines.deadline(now + MINUTE, MINUTE), now + 2 * MINUTE);
     lines.receive(b"N", now);
@@ -166,22 +166,22 @@ fn neither_a_line_nor_a_body_can_be_dripped_for_ever() {
 }
 
 #[test]
-fn no_command_begins_behind_a_bare_line_feed() {
+fn no_command_begins_after_a_bare_line_feed() {
     for line in [
         "x\nMAIL\r\nNOOP\r\n",
         "x\n\n\rMAIL\r\nNOOP\r\n",
         "12345678901\nMAIL\r\nNOOP\r\n",
     ] {
-        for cut in 1..8 {
+        for chunk_size in 1..8 {
             let (mut lines, now) = open();
             let all = line
                 .as_bytes()
-                .chunks(cut)
+                .chunks(chunk_size)
                 .flat_map(|piece| read(&mut lines, piece, now));
             let steps: Vec<_> = all.filter(|step| !step.starts_with("Skipped")).collect();
             assert!(
                 steps[0].starts_with("Fault") && steps[1..] == ["NOOP"],
-                "{line:?} by {cut}: {steps:?}"
+                "{line:?} by {chunk_size}: {steps:?}"
             );
         }
     }

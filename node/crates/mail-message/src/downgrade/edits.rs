@@ -43,8 +43,8 @@ impl Edits {
     /// The length of the first `offset` stored bytes after editing.
     #[must_use]
     pub fn position(&self, offset: u64) -> u64 {
-        let before = self.0.iter().take_while(|edit| edit.start < offset);
-        before.fold(offset, |position, edit| {
+        let preceding_edits = self.0.iter().take_while(|edit| edit.start < offset);
+        preceding_edits.fold(offset, |position, edit| {
             position + edit.text.len() as u64 - (edit.end.min(offset) - edit.start)
         })
     }
@@ -60,15 +60,15 @@ impl Edits {
             .filter(|edit| edit.start < end && start < edit.end)
             .peekable();
         edits.peek()?;
-        let (mut out, mut done) = (Vec::with_capacity(bytes.len()), 0);
+        let (mut out, mut copied_up_to) = (Vec::with_capacity(bytes.len()), 0);
         for edit in edits {
-            out.extend_from_slice(&bytes[done..index(edit.start)]);
+            out.extend_from_slice(&bytes[copied_up_to..index(edit.start)]);
             if edit.start >= start {
                 out.extend_from_slice(&edit.text);
             }
-            done = index(edit.end);
+            copied_up_to = index(edit.end);
         }
-        out.extend_from_slice(&bytes[done..]);
+        out.extend_from_slice(&bytes[copied_up_to..]);
         Some(out)
     }
 }

@@ -47,17 +47,17 @@ pub(super) fn to_ascii(field: &[u8]) -> Option<Vec<u8>> {
             addresses(&value, lower == "from", budget)
         }
         "content-type" => {
-            let read = content_type(&value, budget)?;
+            let parsed = content_type(&value, budget)?;
             format!(
                 "{}/{}{}",
-                escaped(&read.media_type),
-                escaped(&read.subtype),
-                params(&read.params)
+                escaped(&parsed.media_type),
+                escaped(&parsed.subtype),
+                params(&parsed.params)
             )
         }
         "content-disposition" => {
-            let read = disposition(&value, budget)?;
-            escaped(&read.kind) + &params(&read.params)
+            let parsed = disposition(&value, budget)?;
+            escaped(&parsed.kind) + &params(&parsed.params)
         }
         "subject" | "comments" | "keywords" | "organization" | "thread-topic" | "content-description" => {
             encoded_words(&decode_text(&value))
@@ -73,13 +73,13 @@ fn addresses(value: &[u8], is_from: bool, budget: &mut Budget) -> String {
     address_list(value, 0, budget, &mut rows);
     let (mut list, mut separator) = (String::new(), "");
     for row in &rejoin_split_names(rows, is_from) {
-        let (written, next) = match (&row.mailbox, &row.host) {
+        let (formatted, next_separator) = match (&row.mailbox, &row.host) {
             (None, _) => (";".to_owned(), ",\r\n "),
             (Some(group), None) => (format!("{separator}{} :", phrase(group)), "\r\n "),
             (Some(_), Some(_)) => (format!("{separator}{}", address(row)), ",\r\n "),
         };
-        list.push_str(&written);
-        separator = next;
+        list.push_str(&formatted);
+        separator = next_separator;
     }
     list
 }
@@ -87,8 +87,8 @@ fn addresses(value: &[u8], is_from: bool, budget: &mut Budget) -> String {
 /// Rejoins names that an unquoted comma has split, as in `Müller, Hans <h@a.org>`, or in the From value `Ann @ Café, Inc.
 /// <ann@a.org>`.
 fn rejoin_split_names(rows: Vec<EnvelopeAddress>, is_from: bool) -> Vec<EnvelopeAddress> {
-    let is_no_host = |host: &[u8]| host.is_empty() || is_from && !host.contains(&b'.');
-    let is_word = |row: &EnvelopeAddress| row.name.is_none() && row.host.as_deref().is_some_and(is_no_host);
+    let is_not_a_host = |host: &[u8]| host.is_empty() || is_from && !host.contains(&b'.');
+    let is_name_fragment = |row: &EnvelopeAddress| row.name.is_none() && row.host.as_deref().is_some_and(is_not_a_host);
     let text = |row: &EnvelopeAddress| {
         let parts = [&row.mailbox, &row.host].map(|part| part.as_deref().filter(|part| !part.is_empty()));
         Vec::from_iter(parts.into_iter().flatten()).join(&b'@')
@@ -96,8 +96,9 @@ fn rejoin_split_names(rows: Vec<EnvelopeAddress>, is_from: bool) -> Vec<Envelope
     let mut joined: Vec<EnvelopeAddress> = Vec::new();
     for mut row in rows {
         if let Some(last) = &row.name {
-            let words = joined.split_off(joined.len() - joined.iter().rev().take_while(|row| is_word(row)).count());
-            let mut name: Vec<Vec<u8>> = words.iter().map(text).collect();
+            let name_fragments =
+                joined.split_off(joined.len() - joined.iter().rev().take_while(|row| is_name_fragment(row)).count());
+            let mut name: Vec<Vec<u8>> = name_fragments.iter().map(text).collect();
             name.push(last.to_vec());
             row.name = Some(RawText::from(&*name.join(&b", "[..])));
         }
@@ -120,8 +121,8 @@ fn address(row: &EnvelopeAddress) -> String {
     }
 }
 
-fn phrase(written: &[u8]) -> String {
-    let text = decode_text(written);
+fn phrase(raw_name: &[u8]) -> String {
+    let text = decode_text(raw_name);
     if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
         quoted(&text)
     } else {
@@ -133,7 +134,7 @@ fn quoted(text: &str) -> String {
     format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""))
 }
 
-fn params(all: &[Param]) -> String {
+fn params(all_params: &[Param]) -> String {
     // The pieces of one value have the same name before their `*`.
     let base = |param: &Param| {
         escaped(&param.name)
@@ -142,17 +143,21 @@ fn params(all: &[Param]) -> String {
             .unwrap_or_default()
             .to_ascii_lowercase()
     };
-    let mut encoded: Vec<String> = all.iter().filter(|param| !param.value.is_ascii()).map(base).collect();
+    let mut encoded: Vec<String> = all_params
+        .iter()
+        .filter(|param| !param.value.is_ascii())
+        .map(base)
+        .collect();
     encoded.retain(|name| name != "boundary");
     encoded.sort_unstable();
     encoded.dedup();
     let mut out = String::new();
-    for param in all.iter().filter(|param| !encoded.contains(&base(param))) {
+    for param in all_params.iter().filter(|param| !encoded.contains(&base(param))) {
         let value = quoted(&String::from_utf8_lossy(&param.value));
         out += &format!(";\r\n {}={value}", escaped(&param.name));
     }
     for name in encoded {
-        let pieces = pieces(&param_value(all, &name).unwrap_or_default(), '%', "-._");
+        let pieces = pieces(&param_value(all_params, &name).unwrap_or_default(), '%', "-._");
         for (number, piece) in pieces.iter().enumerate() {
             // Each piece repeats the name. The caller discards a field that has grown beyond this limit.
             if out.len() > EDITS_BYTES_MAX {
@@ -174,16 +179,16 @@ fn encoded_words(text: &str) -> String {
 
 /// Splits `text` at character boundaries into pieces that each fit a line. Bytes other than letters, digits and `unescaped_chars`
 /// are hex-escaped with `escape_char`.
-fn pieces(text: &str, mark: char, plain: &str) -> Vec<String> {
+fn pieces(text: &str, escape_char: char, unescaped_chars: &str) -> Vec<String> {
     let mut pieces: Vec<String> = Vec::new();
     for letter in text.chars() {
-        let mut written = letter.to_string();
-        if !letter.is_ascii_alphanumeric() && !plain.contains(letter) {
-            written = written.bytes().map(|byte| format!("{mark}{byte:02X}")).collect();
+        let mut encoded = letter.to_string();
+        if !letter.is_ascii_alphanumeric() && !unescaped_chars.contains(letter) {
+            encoded = encoded.bytes().map(|byte| format!("{escape_char}{byte:02X}")).collect();
         }
         match pieces.last_mut() {
-            Some(last) if last.len() + written.len() <= ENCODED_PIECE_BYTES_MAX => last.push_str(&written),
-            _ => pieces.push(written),
+            Some(last) if last.len() + encoded.len() <= ENCODED_PIECE_BYTES_MAX => last.push_str(&encoded),
+            _ => pieces.push(encoded),
         }
     }
     pieces
@@ -240,8 +245,8 @@ mod tests {
     #[test]
     fn a_long_parameter_name_is_not_repeated_for_every_piece_of_a_long_value() {
         let field = format!("Content-Type: a/b; {}={}\r\n", "n".repeat(32_000), "ä".repeat(16_000));
-        let built = to_ascii(field.as_bytes()).unwrap().len();
-        assert!(built < 2 * EDITS_BYTES_MAX, "{built}");
+        let output_len = to_ascii(field.as_bytes()).unwrap().len();
+        assert!(output_len < 2 * EDITS_BYTES_MAX, "{output_len}");
         assert!(downgraded(field.as_bytes()) == field.as_bytes());
     }
 
@@ -254,7 +259,10 @@ mod tests {
             ascii.is_ascii() && ascii.lines().all(|line| line.len() <= 76),
             "{ascii}"
         );
-        let read = MessageParser::new().parse(&ascii).unwrap();
-        assert_eq!((read.subject(), read.attachment_name()), (Some(&*text), Some(&*text)));
+        let parsed = MessageParser::new().parse(&ascii).unwrap();
+        assert_eq!(
+            (parsed.subject(), parsed.attachment_name()),
+            (Some(&*text), Some(&*text))
+        );
     }
 }

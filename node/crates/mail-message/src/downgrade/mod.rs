@@ -154,8 +154,8 @@ mod tests {
         ] {
             assert!(downgraded(message) == message, "{}", message[..10].escape_ascii());
         }
-        let many = downgraded("A: ä\r\n".repeat(EDITS_BYTES_MAX / 20).as_bytes());
-        assert!(many.starts_with(b"A: %C3%A4\r\n") && many.ends_with("A: ä\r\n".as_bytes()));
+        let many_fields = downgraded("A: ä\r\n".repeat(EDITS_BYTES_MAX / 20).as_bytes());
+        assert!(many_fields.starts_with(b"A: %C3%A4\r\n") && many_fields.ends_with("A: ä\r\n".as_bytes()));
     }
 
     const PIECES: &[&str] = &[

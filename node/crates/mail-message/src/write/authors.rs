@@ -10,7 +10,7 @@ use super::raw_header::fields;
 use crate::address_list::address_list;
 use crate::budget::Budget;
 use crate::decode_text;
-use crate::limits::{AUTHORS_MAX, WRITTEN_LINE_BYTES_MAX};
+use crate::limits::{AUTHORS_MAX, OUTPUT_LINE_BYTES_MAX};
 use crate::params::{comment_len, unquote};
 
 /// The characters that separate the labels of a domain (RFC 3490 3.1).
@@ -31,20 +31,22 @@ pub enum Author {
 #[must_use]
 pub fn authors(header: &[u8]) -> Vec<Author> {
     let mut authors = Vec::new();
-    for field in fields(header).filter(|field| field.is("From")) {
+    for field in fields(header).filter(|field| field.has_name("From")) {
         let value = field.value();
         let text = || String::from_utf8_lossy(&value).into_owned();
-        let found = match addresses(&value) {
+        let field_addresses = match addresses(&value) {
             // Clients show the decoded text, so an address that is encoded as a whole is still the author.
             Some(none) if none.is_empty() => match decode_text(&value) {
                 decoded if decoded.contains('@') => addresses(decoded.as_bytes()),
                 _ if value.contains(&b'@') => None,
                 _ => return vec![Author::NameOnly(text())],
             },
-            found => found,
+            field_addresses => field_addresses,
         };
-        match found.filter(|found| !found.is_empty() && authors.len() + found.len() <= AUTHORS_MAX) {
-            Some(found) => authors.extend(found.into_iter().map(Author::Address)),
+        match field_addresses.filter(|field_addresses| {
+            !field_addresses.is_empty() && authors.len() + field_addresses.len() <= AUTHORS_MAX
+        }) {
+            Some(field_addresses) => authors.extend(field_addresses.into_iter().map(Author::Address)),
             None => return vec![Author::Unreadable(text())],
         }
     }
@@ -53,18 +55,18 @@ pub fn authors(header: &[u8]) -> Vec<Author> {
 
 /// Returns the distinct addresses of one field. Returns `None` if an address is malformed, or if there are too many addresses.
 fn addresses(value: &[u8]) -> Option<Vec<Address>> {
-    if value.len() > AUTHORS_MAX * WRITTEN_LINE_BYTES_MAX {
+    if value.len() > AUTHORS_MAX * OUTPUT_LINE_BYTES_MAX {
         return None;
     }
     let spans = spans(value);
     let last_brackets = spans.iter().rposition(|span| span.position == SpanPosition::InBrackets);
     let mut found = Vec::new();
-    for (at, span) in spans.iter().enumerate().filter(|(_, span)| span.has_at_sign) {
-        let may_be_name = span.position == SpanPosition::Alone && Some(at) < last_brackets;
+    for (span_index, span) in spans.iter().enumerate().filter(|(_, span)| span.has_at_sign) {
+        let may_be_name = span.position == SpanPosition::Alone && Some(span_index) < last_brackets;
         let in_span = match span.position {
             SpanPosition::BeforeBrackets => addresses_in_name(&span.text)?,
             SpanPosition::AfterBrackets => continue,
-            SpanPosition::InBrackets | SpanPosition::Alone => match split(&span.text) {
+            SpanPosition::InBrackets | SpanPosition::Alone => match split_address(&span.text) {
                 // The first half of a name with a comma: `Ann @ Shop, Inc. <ann@shop.example>`.
                 Some((_, host)) if may_be_name && !String::from_utf8_lossy(&host).contains(DOTS) => continue,
                 Some((local, host)) => vec![parse(&local, &host)?],
@@ -91,19 +93,19 @@ fn addresses_in_name(name: &[u8]) -> Option<Vec<Address>> {
     if memchr::memmem::find(name, b"=?").is_some() {
         text.retain(|letter| letter != '"');
     }
-    let read = |word: &str| split(word.as_bytes()).and_then(|(local, host)| parse(&local, &host));
+    let parse_word = |word: &str| split_address(word.as_bytes()).and_then(|(local, host)| parse(&local, &host));
     // The name of a group ends with a colon, and clients may treat the text on either side of the colon as the address.
     for word in text.split(unquoted(|letter| letter == ':')).map(str::trim) {
         if word.contains(unquoted(char::is_whitespace)) {
             continue;
         }
-        let Some((before, after)) = word.split_once(unquoted(|letter| letter == '@')) else {
+        let Some((local_part, domain_part)) = word.split_once(unquoted(|letter| letter == '@')) else {
             continue;
         };
         // Outlook puts an address in single quotes, and shops end their names with `!`.
-        match read(word).or_else(|| read(word.trim_matches(['\'', '!', '?', '.', '*', '[', ']']))) {
+        match parse_word(word).or_else(|| parse_word(word.trim_matches(['\'', '!', '?', '.', '*', '[', ']']))) {
             Some(address) if address.domain().as_str().contains('.') => found.push(address),
-            _ if !before.is_empty() && after.trim_matches(DOTS).contains(DOTS) => return None,
+            _ if !local_part.is_empty() && domain_part.trim_matches(DOTS).contains(DOTS) => return None,
             _ => {}
         }
     }
@@ -121,7 +123,7 @@ fn unquoted(is_wanted: fn(char) -> bool) -> impl FnMut(char) -> bool {
 }
 
 /// Local part and domain of the one address in `text`, without quoting. `None` if it has no domain.
-fn split(text: &[u8]) -> Option<(Vec<u8>, Vec<u8>)> {
+fn split_address(text: &[u8]) -> Option<(Vec<u8>, Vec<u8>)> {
     let mut rows = Vec::new();
     address_list(text, 0, &mut Budget::new(usize::MAX), &mut rows);
     rows.iter().find_map(|row| {
@@ -154,12 +156,12 @@ struct Span {
 }
 
 fn spans(mut value: &[u8]) -> Vec<Span> {
-    let new = |place| Span {
+    let new_span = |place| Span {
         position: place,
         text: Vec::new(),
         has_at_sign: false,
     };
-    let (mut spans, mut span) = (Vec::new(), new(SpanPosition::Alone));
+    let (mut spans, mut span) = (Vec::new(), new_span(SpanPosition::Alone));
     while let Some((&byte, after)) = value.split_first() {
         let is_in_brackets = span.position == SpanPosition::InBrackets;
         let len = match byte {
@@ -175,11 +177,11 @@ fn spans(mut value: &[u8]) -> Vec<Span> {
                 if !is_in_brackets {
                     span.position = SpanPosition::BeforeBrackets;
                 }
-                spans.push(std::mem::replace(&mut span, new(SpanPosition::InBrackets)));
+                spans.push(std::mem::replace(&mut span, new_span(SpanPosition::InBrackets)));
                 span.text.push(byte);
             }
-            b'>' if is_in_brackets => spans.push(std::mem::replace(&mut span, new(SpanPosition::AfterBrackets))),
-            b',' | b';' if !is_in_brackets => spans.push(std::mem::replace(&mut span, new(SpanPosition::Alone))),
+            b'>' if is_in_brackets => spans.push(std::mem::replace(&mut span, new_span(SpanPosition::AfterBrackets))),
+            b',' | b';' if !is_in_brackets => spans.push(std::mem::replace(&mut span, new_span(SpanPosition::Alone))),
             b'(' => {}
             _ => {
                 span.has_at_sign |= byte == b'@';
@@ -195,14 +197,14 @@ fn spans(mut value: &[u8]) -> Vec<Span> {
 mod tests {
     use super::*;
 
-    fn read(header: &str) -> String {
+    fn formatted_authors(header: &str) -> String {
         let found = authors(format!("{header}\r\n").as_bytes());
-        let shown = found.into_iter().map(|author| match author {
+        let descriptions = found.into_iter().map(|author| match author {
             Author::Address(address) => address.to_string(),
             Author::NameOnly(text) => format!("name {text}"),
             Author::Unreadable(_) => "unreadable".to_owned(),
         });
-        shown.collect::<Vec<_>>().join(" ")
+        descriptions.collect::<Vec<_>>().join(" ")
     }
 
     #[test]
@@ -229,9 +231,12 @@ mod tests {
             ("From: ann@a.org\r\nFrom: The Boss", "name The Boss"),
             ("From boss@a.org Mon Jan 1 10:00:00 2024", ""),
         ] {
-            assert_eq!(read(header), expected, "{header}");
+            assert_eq!(formatted_authors(header), expected, "{header}");
         }
-        assert_eq!(read(&"From: ann@a.org\r\n".repeat(AUTHORS_MAX + 1)), "unreadable");
+        assert_eq!(
+            formatted_authors(&"From: ann@a.org\r\n".repeat(AUTHORS_MAX + 1)),
+            "unreadable"
+        );
     }
 
     #[test]
@@ -250,7 +255,7 @@ mod tests {
             ("boss@bank.test>", "unreadable"),
             ("boss@bank.test@x", "unreadable"),
         ] {
-            let found = read(&format!("From: {name} <a@thief.test>"));
+            let found = formatted_authors(&format!("From: {name} <a@thief.test>"));
             assert_eq!(found.replace('"', ""), expected, "{name}");
         }
     }
@@ -276,7 +281,11 @@ mod tests {
             // Well-formed, like a quoted name.
             "=?utf-8?Q?bob=40b.org?=",
         ] {
-            assert_eq!(read(&format!("From: {name} <ann@a.org>")), "ann@a.org", "{name}");
+            assert_eq!(
+                formatted_authors(&format!("From: {name} <ann@a.org>")),
+                "ann@a.org",
+                "{name}"
+            );
         }
     }
 
@@ -289,7 +298,7 @@ mod tests {
             ("=?utf-8?q?boss=40a..org?=", "unreadable"),
             ("=?utf-8?q?Daemon?= <>", "name =?utf-8?q?Daemon?= <>"),
         ] {
-            assert_eq!(read(&format!("From: {value}")), expected, "{value}");
+            assert_eq!(formatted_authors(&format!("From: {value}")), expected, "{value}");
         }
     }
 }

@@ -24,8 +24,8 @@ use super::raw_header::{add_missing, fields, indent_stray_lines, lines, remove, 
 use crate::budget::Budget;
 use crate::downgrade::to_ascii_for_sending;
 use crate::limits::{
-    BOUNDARY_BYTES_MAX, MIME_TEXT_BYTES_MAX, NEST_MAX, SUBMITTED_HEADER_BYTES_MAX, SUBMITTED_HELD_BYTES_MAX,
-    WRITTEN_LINE_BYTES_MAX,
+    BOUNDARY_BYTES_MAX, MIME_TEXT_BYTES_MAX, NEST_MAX, OUTPUT_LINE_BYTES_MAX, SUBMITTED_BUFFER_BYTES_MAX,
+    SUBMITTED_HEADER_BYTES_MAX,
 };
 use crate::params::{content_type, single_token};
 
@@ -85,7 +85,7 @@ impl State {
 pub struct MessageRewriter {
     mode: Mode,
     /// Set for a submitted message, until its top-level header has ended.
-    additions: Option<DefaultFields>,
+    default_fields: Option<DefaultFields>,
     authors: Vec<Author>,
     state: State,
     /// The header that is not written yet, and the buffered start of its body.
@@ -102,33 +102,33 @@ impl MessageRewriter {
     /// Creates a rewriter for a submitted message.
     #[must_use]
     pub fn new(additions: DefaultFields) -> Self {
-        Self::with(Mode::Submission, Some(additions))
+        Self::with_mode(Mode::Submission, Some(additions))
     }
 
     /// Creates a rewriter for a submitted message that will be signed. A header line that cannot be folded is broken, as the next
     /// server would do.
     #[must_use]
     pub fn for_signing(additions: DefaultFields) -> Self {
-        Self::with(Mode::Signing, Some(additions))
+        Self::with_mode(Mode::Signing, Some(additions))
     }
 
     /// Creates a rewriter for a message from another sender. Only its long lines change.
     #[must_use]
     pub fn for_short_lines() -> Self {
-        Self::with(Mode::ShortLines, None)
+        Self::with_mode(Mode::ShortLines, None)
     }
 
     /// Creates a rewriter for a server without 8BITMIME. Bytes above 127 stay only where no encoding is possible, such as in a
     /// header field that is not UTF-8.
     #[must_use]
     pub fn for_seven_bits() -> Self {
-        Self::with(Mode::SevenBit, None)
+        Self::with_mode(Mode::SevenBit, None)
     }
 
-    fn with(goal: Mode, additions: Option<DefaultFields>) -> Self {
+    fn with_mode(goal: Mode, additions: Option<DefaultFields>) -> Self {
         Self {
             mode: goal,
-            additions,
+            default_fields: additions,
             authors: Vec::new(),
             state: State::Header(Entity::Message),
             header: Vec::new(),
@@ -141,17 +141,17 @@ impl MessageRewriter {
 
     /// Consumes the next bytes and appends the completed output to `out`.
     pub fn push(&mut self, mut bytes: &[u8], out: &mut Vec<u8>) {
-        let full = WRITTEN_LINE_BYTES_MAX + "\r\n".len();
+        let line_capacity = OUTPUT_LINE_BYTES_MAX + "\r\n".len();
         let mut line = take(&mut self.line);
         while !bytes.is_empty() {
-            let available = bytes.len().min(full - line.len());
+            let available = bytes.len().min(line_capacity - line.len());
             let end = memchr::memchr(b'\n', &bytes[..available]);
             line.extend_from_slice(&bytes[..end.unwrap_or(available)]);
             bytes = &bytes[end.map_or(available, |end| end + 1)..];
             let ends_line = end.is_some();
-            if ends_line || line.len() == full {
+            if ends_line || line.len() == line_capacity {
                 let text = line.strip_suffix(b"\r").unwrap_or(&line);
-                let is_long = replace(&mut self.is_in_long_line, !ends_line) || text.len() > WRITTEN_LINE_BYTES_MAX;
+                let is_long = replace(&mut self.is_in_long_line, !ends_line) || text.len() > OUTPUT_LINE_BYTES_MAX;
                 self.push_piece(
                     Piece {
                         text,
@@ -161,8 +161,8 @@ impl MessageRewriter {
                     out,
                 );
                 // Keep a trailing CR, since its LF may follow.
-                let done = if ends_line { line.len() } else { text.len() };
-                line.drain(..done);
+                let consumed_len = if ends_line { line.len() } else { text.len() };
+                line.drain(..consumed_len);
             }
         }
         self.line = line;
@@ -190,14 +190,14 @@ impl MessageRewriter {
     }
 
     fn push_piece(&mut self, piece: Piece<'_>, out: &mut Vec<u8>) {
-        if let Some((open, next)) = self.delimiter(piece) {
+        if let Some((open_multipart_count, next_state)) = self.delimiter(piece) {
             self.end_part(out);
-            self.multiparts.truncate(open);
-            self.state = next;
+            self.multiparts.truncate(open_multipart_count);
+            self.state = next_state;
             return piece.append_to(out);
         }
         let is_seven_bit = self.mode == Mode::SevenBit;
-        let is_buffer_full = self.buffered_body.len() + piece.text.len() + 2 > SUBMITTED_HELD_BYTES_MAX;
+        let is_buffer_full = self.buffered_body.len() + piece.text.len() + 2 > SUBMITTED_BUFFER_BYTES_MAX;
         match self.state {
             State::Header(entity) if piece.text.is_empty() && !piece.is_long => self.end_header(entity, out),
             State::Header(_) if self.header.len() > SUBMITTED_HEADER_BYTES_MAX => match self.mode {
@@ -231,14 +231,14 @@ impl MessageRewriter {
     /// If the line is a delimiter, returns how many multiparts stay open, and the next state.
     fn delimiter(&self, piece: Piece<'_>) -> Option<(usize, State)> {
         let text = piece.text.strip_prefix(b"--").filter(|_| !piece.is_long)?;
-        let mut open = self.multiparts.iter().enumerate().rev();
-        open.find_map(
-            |(depth, (boundary, parts))| match text.strip_prefix(&boundary[..])?.trim_ascii_end() {
+        let mut open_multiparts = self.multiparts.iter().enumerate().rev();
+        open_multiparts.find_map(|(depth, (boundary, parts))| {
+            match text.strip_prefix(&boundary[..])?.trim_ascii_end() {
                 b"" => Some((depth + 1, State::Header(*parts))),
                 b"--" => Some((depth, self.between_parts())),
                 _ => None,
-            },
-        )
+            }
+        })
     }
 
     /// The state for the text before the first part of a multipart and after the last one, which readers skip.
@@ -276,20 +276,24 @@ impl MessageRewriter {
 
     /// Completes the top-level header. Other headers are left unchanged.
     fn complete_header(&mut self) {
-        let Some(additions) = self.additions.take() else { return };
+        let Some(additions) = self.default_fields.take() else {
+            return;
+        };
         let header = &mut self.header;
         // A byte order mark would hide the first field from this parser, but not from every client.
         if header.starts_with(BYTE_ORDER_MARK) {
             header.drain(..BYTE_ORDER_MARK.len());
         }
         remove(header, |field| {
-            let is_needed = ["Date", "Message-ID", "From"].iter().any(|name| field.is(name));
-            field.is("Bcc") || field.is("Resent-Bcc") || is_needed && matches!(&field.value()[..], b"" | b"<>")
+            let is_needed = ["Date", "Message-ID", "From"].iter().any(|name| field.has_name(name));
+            field.has_name("Bcc")
+                || field.has_name("Resent-Bcc")
+                || is_needed && matches!(&field.value()[..], b"" | b"<>")
         });
         if value_of(header, "DKIM-Signature").is_none() {
             indent_stray_lines(header);
         }
-        self.authors = self.written_authors();
+        self.authors = self.output_authors();
         let header = &mut self.header;
         if let Some(from) = &additions.from {
             add_missing(header, "From", from);
@@ -299,10 +303,10 @@ impl MessageRewriter {
     }
 
     /// The authors of the header as it will be written, because an inserted space can change where a quoted name ends.
-    fn written_authors(&self) -> Vec<Author> {
-        let mut written = Vec::new();
-        self.append_header(&mut written);
-        let mut found = authors(&written);
+    fn output_authors(&self) -> Vec<Author> {
+        let mut output_header = Vec::new();
+        self.append_header(&mut output_header);
+        let mut found = authors(&output_header);
         // A line break before the colon hides a field from this parser, but not from a client that unfolds first.
         for author in authors(&self.header) {
             if !found.contains(&author) {
@@ -342,9 +346,9 @@ impl MessageRewriter {
 
     /// Decides from the header how to process its body.
     fn begin_body(&mut self, entity: Entity) -> State {
-        let keep = State::body(Recoding::Keep);
+        let passthrough = State::body(Recoding::Keep);
         if self.keeps_signature() {
-            return keep;
+            return passthrough;
         }
         let kind = value_of(&self.header, "Content-Type")
             .and_then(|value| content_type(&value, &mut Budget::new(MIME_TEXT_BYTES_MAX)));
@@ -361,18 +365,18 @@ impl MessageRewriter {
         let encoding = single_token(&encoding).to_ascii_lowercase();
         let is_seven_bit = self.mode == Mode::SevenBit;
         let state = match (&media_type[..], &subtype[..], &encoding[..]) {
-            (b"multipart", b"signed" | b"encrypted", _) if !is_seven_bit => return keep,
+            (b"multipart", b"signed" | b"encrypted", _) if !is_seven_bit => return passthrough,
             (b"multipart", ..) => {
-                let parts = if subtype == b"digest" {
+                let part_entity = if subtype == b"digest" {
                     Entity::DigestPart
                 } else {
                     Entity::Part
                 };
                 let boundary = boundary.as_deref().unwrap_or_default().trim_ascii_end();
                 if !(1..=BOUNDARY_BYTES_MAX).contains(&boundary.len()) || self.multiparts.len() >= NEST_MAX {
-                    return keep;
+                    return passthrough;
                 }
-                self.multiparts.push((boundary.to_vec(), parts));
+                self.multiparts.push((boundary.to_vec(), part_entity));
                 self.between_parts()
             }
             (.., b"base64") => State::body(Recoding::BreakBase64),
@@ -384,9 +388,9 @@ impl MessageRewriter {
             }
             (b"message", b"rfc822" | b"global", _) => State::Header(Entity::Message),
             // RFC 2045 6.4 forbids encoding these.
-            (b"message", ..) => return keep,
+            (b"message", ..) => return passthrough,
             (.., b"7bit" | b"8bit" | b"binary") => State::Buffering(entity),
-            _ => return keep,
+            _ => return passthrough,
         };
         if is_seven_bit && matches!(&encoding[..], b"8bit" | b"binary") {
             self.set_encoding("7bit");
@@ -395,17 +399,17 @@ impl MessageRewriter {
     }
 
     fn set_encoding(&mut self, name: &str) {
-        remove(&mut self.header, |field| field.is(ENCODING));
+        remove(&mut self.header, |field| field.has_name(ENCODING));
         add_missing(&mut self.header, ENCODING, name);
     }
 
     /// Switches the part to quoted-printable. `next_text` is the text that follows the buffered body.
-    fn switch_to_quoted_printable(&mut self, entity: Entity, next: &[u8], out: &mut Vec<u8>) {
+    fn switch_to_quoted_printable(&mut self, entity: Entity, next_text: &[u8], out: &mut Vec<u8>) {
         if entity == Entity::Message {
             add_missing(&mut self.header, "MIME-Version", "1.0");
         }
         // Readers guess the charset of a text without MIME fields. With them, the default is ASCII.
-        if let Some(sample) = [&self.buffered_body[..], next]
+        if let Some(sample) = [&self.buffered_body[..], next_text]
             .into_iter()
             .find(|text| !text.is_ascii())
         {

@@ -5,7 +5,7 @@ use jiff::tz::Offset;
 use mail_model::InternalDate;
 
 /// From one day into the year 0 to one day before the year 10000, so that the year has four digits in any zone.
-const SECONDS_WRITABLE: std::ops::RangeInclusive<i64> = -62_167_132_800..=253_402_207_200;
+const FORMATTABLE_SECONDS: std::ops::RangeInclusive<i64> = -62_167_132_800..=253_402_207_200;
 
 /// Formats a date like `Tue, 24 Nov 2026 21:07:49 +0100`. The time is clamped to four-digit years. An offset of more than a day
 /// becomes `+0000`.
@@ -14,7 +14,7 @@ pub fn rfc5322_date(date: InternalDate) -> String {
     let offset = Offset::from_seconds(i32::from(date.offset_minutes) * 60).unwrap_or(Offset::UTC);
     let seconds = date
         .utc_seconds
-        .clamp(*SECONDS_WRITABLE.start(), *SECONDS_WRITABLE.end());
+        .clamp(*FORMATTABLE_SECONDS.start(), *FORMATTABLE_SECONDS.end());
     let time = Timestamp::from_second(seconds).unwrap_or(Timestamp::UNIX_EPOCH);
     time.to_zoned_datetime(offset.to_time_zone())
         .strftime("%a, %d %b %Y %H:%M:%S %z")
@@ -42,7 +42,12 @@ mod tests {
 
     #[test]
     fn out_of_range_dates_can_be_formatted() {
-        for seconds in [i64::MIN, *SECONDS_WRITABLE.start(), *SECONDS_WRITABLE.end(), i64::MAX] {
+        for seconds in [
+            i64::MIN,
+            *FORMATTABLE_SECONDS.start(),
+            *FORMATTABLE_SECONDS.end(),
+            i64::MAX,
+        ] {
             for offset in [i16::MIN, -1_439, 0, 1_439, i16::MAX] {
                 assert_eq!(date(seconds, offset).len(), 31, "{seconds} {offset}");
             }

@@ -15,7 +15,7 @@ use mail_model::{InternalDate, MessageDsn, Returned, StatusCode, typed_address};
 use super::date::rfc5322_date;
 use super::long_lines::{Piece, Recoder, Recoding};
 use crate::downgrade::downgraded;
-use crate::limits::{NOTICE_HEADER_BYTES_MAX, NOTICE_RETURNED_BYTES_MAX, WRITTEN_LINE_BYTES_MAX};
+use crate::limits::{DSN_HEADER_BYTES_MAX, DSN_RETURNED_MESSAGE_BYTES_MAX, OUTPUT_LINE_BYTES_MAX};
 
 /// The delivery outcome, shared by all recipients of one DSN (RFC 3464 2.3.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -83,31 +83,31 @@ impl Dsn<'_> {
     /// Returns how many bytes from the start of the original message [`Self::message`] needs.
     #[must_use]
     pub fn original_bytes_needed(&self) -> usize {
-        match self.may_return_all() {
+        match self.may_return_full_message() {
             // One extra byte reveals that the message is too large.
-            true => NOTICE_RETURNED_BYTES_MAX + 1,
-            false => NOTICE_HEADER_BYTES_MAX,
+            true => DSN_RETURNED_MESSAGE_BYTES_MAX + 1,
+            false => DSN_HEADER_BYTES_MAX,
         }
     }
 
     /// Only a failure DSN may return the whole original message (RFC 3461 4.3).
-    fn may_return_all(&self) -> bool {
+    fn may_return_full_message(&self) -> bool {
         self.action == DsnAction::Failed && self.dsn.returned == Some(Returned::Full)
     }
 
     /// Builds the complete DSN. `original_prefix` holds the first [`Self::original_bytes_needed`] bytes of the original message,
     /// or the whole message if it is shorter. The prefix is empty if the message cannot be read.
     #[must_use]
-    pub fn message(&self, beginning: &[u8]) -> Vec<u8> {
-        let returns_all = self.may_return_all() && self.can_enclose(beginning);
-        let is_8bit = returns_all && !beginning.is_ascii();
-        let text = text::human_readable_part(self, returns_all);
+    pub fn message(&self, original_prefix: &[u8]) -> Vec<u8> {
+        let returns_full_message = self.may_return_full_message() && self.can_enclose(original_prefix);
+        let is_8bit = returns_full_message && !original_prefix.is_ascii();
+        let text = text::human_readable_part(self, returns_full_message);
         let parts = [
             text_part("text/plain", text.lines().map(str::as_bytes)),
             self.status_part().into_bytes(),
-            match returns_all {
-                true => enclosed(beginning),
-                false => text_part("text/rfc822-headers", self.lines_of_header(beginning)),
+            match returns_full_message {
+                true => enclosed_message_part(original_prefix),
+                false => text_part("text/rfc822-headers", self.lines_of_header(original_prefix)),
             },
         ];
         let mut message = downgraded(self.header(is_8bit).as_bytes());
@@ -125,12 +125,12 @@ impl Dsn<'_> {
     }
 
     fn can_enclose(&self, message: &[u8]) -> bool {
-        let fits = |line: &[u8]| line.len() <= WRITTEN_LINE_BYTES_MAX && !self.is_delimiter(line);
-        (1..=NOTICE_RETURNED_BYTES_MAX).contains(&message.len()) && whole_lines(message).all(fits)
+        let fits = |line: &[u8]| line.len() <= OUTPUT_LINE_BYTES_MAX && !self.is_delimiter(line);
+        (1..=DSN_RETURNED_MESSAGE_BYTES_MAX).contains(&message.len()) && whole_lines(message).all(fits)
     }
 
-    fn lines_of_header<'m>(&self, beginning: &'m [u8]) -> impl Iterator<Item = &'m [u8]> + Clone {
-        let header = beginning.get(..NOTICE_HEADER_BYTES_MAX).unwrap_or(beginning);
+    fn lines_of_header<'m>(&self, original_prefix: &'m [u8]) -> impl Iterator<Item = &'m [u8]> + Clone {
+        let header = original_prefix.get(..DSN_HEADER_BYTES_MAX).unwrap_or(original_prefix);
         whole_lines(header).take_while(|line| !line.is_empty() && !self.is_delimiter(line))
     }
 
@@ -145,7 +145,7 @@ impl Dsn<'_> {
             "" => format!("postmaster@{host}"),
             to => text::one_line(to),
         };
-        let encoding = if is_8bit { EIGHT_BIT } else { "" };
+        let encoding = if is_8bit { EIGHT_BIT_ENCODING_FIELD } else { "" };
         format!(
             "From: Mail delivery <MAILER-DAEMON@{host}>\r\n\
              To: <{to}>\r\n\
@@ -168,14 +168,14 @@ impl Dsn<'_> {
         }
         part += &field("Reporting-MTA", &format!("dns; {}", self.host));
         part += &field("Arrival-Date", &rfc5322_date(self.arrived));
-        for to in self.recipients {
+        for recipient in self.recipients {
             part += "\r\n";
-            part += &self.fields_of(to);
+            part += &self.recipient_fields(recipient);
         }
         part
     }
 
-    fn fields_of(&self, to: &ReportedRecipient<'_>) -> String {
+    fn recipient_fields(&self, recipient: &ReportedRecipient<'_>) -> String {
         let (action, until) = match self.action {
             DsnAction::Failed => ("failed", None),
             DsnAction::Delayed { until } => ("delayed", Some(rfc5322_date(until))),
@@ -183,25 +183,25 @@ impl Dsn<'_> {
             DsnAction::Delivered => ("delivered", None),
             DsnAction::Expanded => ("expanded", None),
         };
-        let reply = to.is_reply.then(|| format!("smtp; {}", to.reason));
-        let (kind, address) = typed_address(to.address);
+        let reply = recipient.is_reply.then(|| format!("smtp; {}", recipient.reason));
+        let (kind, address) = typed_address(recipient.address);
         let fields = [
-            ("Original-Recipient", to.original.map(str::to_owned)),
+            ("Original-Recipient", recipient.original.map(str::to_owned)),
             ("Final-Recipient", Some(format!("{kind}; {address}"))),
             ("Action", Some(action.to_owned())),
-            ("Status", Some(to.status.to_string())),
-            ("Remote-MTA", to.remote.map(|name| format!("dns; {name}"))),
+            ("Status", Some(recipient.status.to_string())),
+            ("Remote-MTA", recipient.remote.map(|name| format!("dns; {name}"))),
             ("Diagnostic-Code", reply),
             ("Will-Retry-Until", until),
         ];
-        let given = fields
+        let present_fields = fields
             .iter()
             .filter_map(|(name, value)| Some(field(name, value.as_ref()?)));
-        given.collect()
+        present_fields.collect()
     }
 }
 
-const EIGHT_BIT: &str = "Content-Transfer-Encoding: 8bit\r\n";
+const EIGHT_BIT_ENCODING_FIELD: &str = "Content-Transfer-Encoding: 8bit\r\n";
 
 /// A field of the status part, which is ASCII.
 fn field(name: &str, value: &str) -> String {
@@ -212,13 +212,13 @@ fn field(name: &str, value: &str) -> String {
 /// Builds a part from `lines`. The part is encoded as quoted-printable unless all lines are short, printable ASCII.
 fn text_part<'l>(kind: &str, lines: impl Iterator<Item = &'l [u8]> + Clone) -> Vec<u8> {
     let is_plain = |line: &[u8]| {
-        line.len() <= WRITTEN_LINE_BYTES_MAX && line.iter().all(|byte| matches!(byte, b' '..=b'~' | b'\t'))
+        line.len() <= OUTPUT_LINE_BYTES_MAX && line.iter().all(|byte| matches!(byte, b' '..=b'~' | b'\t'))
     };
-    let (recoding, form) = match lines.clone().all(is_plain) {
+    let (recoding, charset_and_encoding) = match lines.clone().all(is_plain) {
         true => (Recoding::Keep, "us-ascii"),
         false => (Recoding::Quote, "utf-8\r\nContent-Transfer-Encoding: quoted-printable"),
     };
-    let mut part = format!("Content-Type: {kind}; charset={form}\r\n\r\n").into_bytes();
+    let mut part = format!("Content-Type: {kind}; charset={charset_and_encoding}\r\n\r\n").into_bytes();
     let mut recoder = Recoder::new(recoding);
     for text in lines {
         let (is_long, ends_line) = (false, true);
@@ -235,14 +235,18 @@ fn text_part<'l>(kind: &str, lines: impl Iterator<Item = &'l [u8]> + Clone) -> V
 }
 
 /// Builds a part that encloses the whole message. A message with UTF-8 in its header gets the type message/global (RFC 6532 3.7).
-fn enclosed(message: &[u8]) -> Vec<u8> {
+fn enclosed_message_part(message: &[u8]) -> Vec<u8> {
     let mut header = whole_lines(message).take_while(|line| !line.is_empty());
     let kind = if header.all(<[u8]>::is_ascii) {
         "rfc822"
     } else {
         "global"
     };
-    let encoding = if message.is_ascii() { "" } else { EIGHT_BIT };
+    let encoding = if message.is_ascii() {
+        ""
+    } else {
+        EIGHT_BIT_ENCODING_FIELD
+    };
     [
         format!("Content-Type: message/{kind}\r\n{encoding}\r\n").as_bytes(),
         message,

@@ -4,7 +4,7 @@
 //! [`append_broken`].
 
 use super::raw_header::{RawField, fields, lines};
-use crate::limits::{ENCODED_LINE_BYTES_MAX, WRITTEN_LINE_BYTES_MAX};
+use crate::limits::{ENCODED_LINE_BYTES_MAX, OUTPUT_LINE_BYTES_MAX};
 
 /// Fields in which whitespace between items is insignificant.
 const LIST_FIELDS: [&str; 5] = ["To", "Cc", "Reply-To", "References", "In-Reply-To"];
@@ -73,9 +73,9 @@ impl Recoder {
     }
 
     fn quote(&mut self, text: &[u8], out: &mut Vec<u8>) {
-        for (at, &byte) in text.iter().enumerate() {
+        for (index, &byte) in text.iter().enumerate() {
             // Decoders drop a space at the end of a line.
-            let is_inner_blank = byte == b' ' && at + 1 < text.len();
+            let is_inner_blank = byte == b' ' && index + 1 < text.len();
             if is_inner_blank || byte.is_ascii_graphic() && byte != b'=' {
                 self.put_quoted(byte, out);
             } else {
@@ -131,14 +131,14 @@ fn escape(byte: u8) -> [u8; 3] {
 
 /// Whether a line with its CR LF is too long.
 fn is_long(line: &[u8]) -> bool {
-    line.len() > WRITTEN_LINE_BYTES_MAX + 2
+    line.len() > OUTPUT_LINE_BYTES_MAX + 2
 }
 
 /// Writes a header, and folds the lines that are too long.
 pub(super) fn append_folded(header: &[u8], out: &mut Vec<u8>) {
     for field in fields(header) {
         let start = out.len();
-        let is_list = LIST_FIELDS.iter().any(|name| field.is(name));
+        let is_list = LIST_FIELDS.iter().any(|name| field.has_name(name));
         for line in lines(field.0) {
             match is_long(line) {
                 true => fold(line, is_list, out),
@@ -158,15 +158,15 @@ pub(super) fn append_folded(header: &[u8], out: &mut Vec<u8>) {
 pub(super) fn append_broken(header: &[u8], out: &mut Vec<u8>) {
     for mut line in lines(header) {
         let mut indent = 0;
-        while line.len() + indent > WRITTEN_LINE_BYTES_MAX + 2 {
-            let available = WRITTEN_LINE_BYTES_MAX - indent;
+        while line.len() + indent > OUTPUT_LINE_BYTES_MAX + 2 {
+            let available = OUTPUT_LINE_BYTES_MAX - indent;
             // Do not split a UTF-8 character.
-            let cut = (available - 3..=available)
+            let break_offset = (available - 3..=available)
                 .rfind(|at| line[*at] & 0xc0 != 0x80)
                 .unwrap_or(available);
-            out.extend_from_slice(&line[..cut]);
+            out.extend_from_slice(&line[..break_offset]);
             out.extend_from_slice(b"\r\n ");
-            (line, indent) = (&line[cut..], 1);
+            (line, indent) = (&line[break_offset..], 1);
         }
         out.extend_from_slice(line);
     }
@@ -184,7 +184,7 @@ fn fold(line: &[u8], is_list: bool, out: &mut Vec<u8>) {
     let mut column = 0;
     for word in words {
         // A word that is too long for any line is not moved to a new line.
-        if column > 0 && column + word.len() > WRITTEN_LINE_BYTES_MAX && word.len() < WRITTEN_LINE_BYTES_MAX {
+        if column > 0 && column + word.len() > OUTPUT_LINE_BYTES_MAX && word.len() < OUTPUT_LINE_BYTES_MAX {
             let blank: &[u8] = if is_blank(word[0]) { b"" } else { b" " };
             out.extend_from_slice(b"\r\n");
             out.extend_from_slice(blank);
@@ -200,7 +200,7 @@ fn fold(line: &[u8], is_list: bool, out: &mut Vec<u8>) {
 /// Rewrites a Subject field as encoded words (RFC 2047), because folding between them adds no space to the text.
 fn encoded_subject(field: RawField<'_>) -> Option<Vec<u8>> {
     let value = field.value();
-    if !field.is("Subject") || str::from_utf8(&value).is_err() {
+    if !field.has_name("Subject") || str::from_utf8(&value).is_err() {
         return None;
     }
     let text = crate::decode_text(&value);
@@ -210,11 +210,11 @@ fn encoded_subject(field: RawField<'_>) -> Option<Vec<u8>> {
     let word_bytes_max = (ENCODED_LINE_BYTES_MAX - "Subject: =?utf-8?q??=".len()) / "=XX".len();
     let (mut out, mut rest) = (b"Subject:".to_vec(), &text[..]);
     while !rest.is_empty() {
-        let (word, later) = rest.split_at(rest.floor_char_boundary(word_bytes_max));
+        let (word, remainder) = rest.split_at(rest.floor_char_boundary(word_bytes_max));
         out.extend_from_slice(b" =?utf-8?q?");
         out.extend(word.bytes().flat_map(escape));
         out.extend_from_slice(b"?=\r\n");
-        rest = later;
+        rest = remainder;
     }
     Some(out)
 }

@@ -15,19 +15,19 @@ impl<'a> RawField<'a> {
         is_name.then(|| (name, &self.0[colon + 1..]))
     }
 
-    pub(super) fn is(self, wanted: &str) -> bool {
+    pub(super) fn has_name(self, wanted: &str) -> bool {
         self.split()
             .is_some_and(|(name, _)| name.eq_ignore_ascii_case(wanted.as_bytes()))
     }
 
     /// Returns the field's lines, starting from the first line that is neither a fold nor part of an address list.
     fn stray_text(self) -> &'a [u8] {
-        let (mut len, mut last) = (0, 0);
+        let (mut len, mut last_byte) = (0, 0);
         for line in lines(self.0) {
-            if len > 0 && !matches!(line.first(), Some(b' ' | b'\t')) && !continues_list(last, line) {
+            if len > 0 && !matches!(line.first(), Some(b' ' | b'\t')) && !continues_list(last_byte, line) {
                 break;
             }
-            last = line.trim_ascii_end().last().copied().unwrap_or(last);
+            last_byte = line.trim_ascii_end().last().copied().unwrap_or(last_byte);
             len += line.len();
         }
         &self.0[len..]
@@ -52,9 +52,9 @@ pub(super) fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
 pub(super) fn fields(mut header: &[u8]) -> impl Iterator<Item = RawField<'_>> {
     std::iter::from_fn(move || {
         let mut lines = lines(header);
-        let first = lines.next()?.len();
+        let first_line_len = lines.next()?.len();
         let folds = lines.take_while(|line| RawField(line).split().is_none());
-        let (field, rest) = header.split_at(first + folds.map(<[u8]>::len).sum::<usize>());
+        let (field, rest) = header.split_at(first_line_len + folds.map(<[u8]>::len).sum::<usize>());
         header = rest;
         Some(RawField(field))
     })
@@ -62,7 +62,7 @@ pub(super) fn fields(mut header: &[u8]) -> impl Iterator<Item = RawField<'_>> {
 
 /// The value of the first field of that name.
 pub(super) fn value_of(header: &[u8], name: &str) -> Option<Vec<u8>> {
-    fields(header).find(|field| field.is(name)).map(RawField::value)
+    fields(header).find(|field| field.has_name(name)).map(RawField::value)
 }
 
 /// Removes the fields for which `is_unwanted` is true. Keeps body text that follows such a field without an empty line.
@@ -104,7 +104,7 @@ mod tests {
     #[test]
     fn removing_a_field_drops_stray_addresses_but_keeps_body_text() {
         let mut header = b"To: a@x\r\nBcc: b@x,\r\nc@x,\r\n d@x\r\nBackup failed,\r\nask e@x\r\n".to_vec();
-        remove(&mut header, |field| field.is("Bcc"));
+        remove(&mut header, |field| field.has_name("Bcc"));
         assert_eq!(header, b"To: a@x\r\nBackup failed,\r\nask e@x\r\n");
     }
 }

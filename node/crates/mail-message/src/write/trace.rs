@@ -55,32 +55,32 @@ impl Received<'_> {
     /// The field with its folds and last CR LF.
     #[must_use]
     pub fn field(&self) -> String {
-        let mut words = LineFolder::new("Received:");
-        words.push(&format!("from {}", sanitize(self.hello)));
+        let mut folder = LineFolder::new("Received:");
+        folder.push(&format!("from {}", sanitize(self.hello)));
         if let Some(peer) = self.peer {
             let name = self.peer_name.map_or("unknown", Domain::as_str);
-            words.push(&format!("({name} {})", Host::Literal(peer)));
+            folder.push(&format!("({name} {})", Host::Literal(peer)));
         }
-        self.end(words)
+        self.finish_field(folder)
     }
 
     /// The field without the client's name and address. Used for outbound mail, where these would reveal the user's location.
     #[must_use]
     pub fn field_without_client(&self) -> String {
-        self.end(LineFolder::new("Received:"))
+        self.finish_field(LineFolder::new("Received:"))
     }
 
-    fn end(&self, mut words: LineFolder) -> String {
-        words.push(&format!("by {}", sanitize(self.by)));
-        words.push(&format!("with {}", sanitize(self.protocol)));
-        words.push(&format!("id {}", sanitize(self.id)));
+    fn finish_field(&self, mut folder: LineFolder) -> String {
+        folder.push(&format!("by {}", sanitize(self.by)));
+        folder.push(&format!("with {}", sanitize(self.protocol)));
+        folder.push(&format!("id {}", sanitize(self.id)));
         if let Some(recipient) = self.only_recipient {
-            words.push(&format!("for <{recipient}>"));
+            folder.push(&format!("for <{recipient}>"));
         }
-        words.append_unfolded(';');
-        words.push(&rfc5322_date(self.date));
-        words.text.push_str("\r\n");
-        words.text
+        folder.append_unfolded(';');
+        folder.push(&rfc5322_date(self.date));
+        folder.text.push_str("\r\n");
+        folder.text
     }
 }
 

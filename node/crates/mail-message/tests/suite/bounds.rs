@@ -3,14 +3,17 @@
 use mail_message::{PartKind, Structure, StructureReader, StructureRow, append_body_structure, limits};
 
 /// Feeds `message` while checking the reader's memory. Returns the structure, which must be valid and fit in its row.
-fn bounded<'a>(chunks: impl Iterator<Item = &'a [u8]>) -> Structure {
+fn parse_within_limits<'a>(chunks: impl Iterator<Item = &'a [u8]>) -> Structure {
     let mut reader = StructureReader::new();
-    let mut most = 0;
+    let mut peak_state_bytes = 0;
     for chunk in chunks {
         reader.push(chunk);
-        most = most.max(reader.state_bytes());
+        peak_state_bytes = peak_state_bytes.max(reader.state_bytes());
     }
-    assert!(most <= limits::STATE_BYTES_MAX, "{most} bytes held");
+    assert!(
+        peak_state_bytes <= limits::STATE_BYTES_MAX,
+        "{peak_state_bytes} bytes held"
+    );
     let structure = reader.finish();
     assert_eq!(structure.check(), Ok(()));
     let row = StructureRow::new(structure.clone());
@@ -31,7 +34,7 @@ fn repeat<'a>(start: &'a [u8], piece: &'a [u8], times: usize) -> impl Iterator<I
 fn body_of_50_mb_is_not_buffered() {
     let line = [b'x'; 998];
     let lines = [&line[..], b"\r\n"].concat().repeat(50);
-    let structure = bounded(repeat(b"Subject: x\r\n\r\n", &lines, 1_000));
+    let structure = parse_within_limits(repeat(b"Subject: x\r\n\r\n", &lines, 1_000));
     assert_eq!(structure.parts[0].body_lines, 50_000);
     assert_eq!(structure.size, 50_000_014);
 }
@@ -45,8 +48,8 @@ fn line_of_50_mb_is_not_buffered() {
         b"Subject: ",
         b"Content-Type: multipart/mixed; boundary=b\r\n\r\n--b",
     ] {
-        bounded(repeat(start, &[b'x'; 50_000], 1_000));
-        bounded(repeat(start, &[b' '; 50_000], 1_000));
+        parse_within_limits(repeat(start, &[b'x'; 50_000], 1_000));
+        parse_within_limits(repeat(start, &[b' '; 50_000], 1_000));
     }
 }
 
@@ -64,17 +67,17 @@ fn header_of_50_mb_is_not_buffered() {
         let fields = field.repeat(1_000);
         let times = 50_000_000 / fields.len();
         for start in ["", "To: a@b\r\n", "Content-Type: a/b\r\n", "References: <a@b>\r\n"] {
-            let structure = bounded(repeat(start.as_bytes(), fields.as_bytes(), times.min(200)));
+            let structure = parse_within_limits(repeat(start.as_bytes(), fields.as_bytes(), times.min(200)));
             assert_eq!(structure.parts[0].body_end, structure.size);
         }
-        bounded(repeat(b"", fields.as_bytes(), times));
+        parse_within_limits(repeat(b"", fields.as_bytes(), times));
     }
 }
 
 #[test]
 fn nesting_beyond_the_limit_becomes_text() {
     let messages = "Content-Type: message/rfc822\r\n\r\n".repeat(1_000);
-    let structure = bounded(std::iter::once(messages.as_bytes()));
+    let structure = parse_within_limits(std::iter::once(messages.as_bytes()));
     assert_eq!(structure.parts.len(), limits::NEST_MAX);
     let deepest = structure.parts.last().expect("part");
     assert_eq!((deepest.kind, deepest.body_end), (PartKind::Text, structure.size));
@@ -82,7 +85,7 @@ fn nesting_beyond_the_limit_becomes_text() {
     let multiparts: String = (0..1_000)
         .map(|level| format!("Content-Type: multipart/mixed; boundary=\"b{level}\"\r\n\r\n--b{level}\r\n"))
         .collect();
-    let structure = bounded(std::iter::once(multiparts.as_bytes()));
+    let structure = parse_within_limits(std::iter::once(multiparts.as_bytes()));
     assert_eq!(structure.parts.len(), limits::NEST_MAX);
     assert_eq!(structure.parts.last().map(|part| part.kind), Some(PartKind::Text));
 }
@@ -95,7 +98,7 @@ fn parts_beyond_the_limit_are_merged_into_the_last_part() {
         "--b\r\nContent-Type: message/rfc822\r\n\r\nTo: a@b\r\n\r\nx\r\n",
         "--b\r\n",
     ] {
-        let structure = bounded(repeat(start, part.as_bytes(), 10_000));
+        let structure = parse_within_limits(repeat(start, part.as_bytes(), 10_000));
         assert_eq!(structure.parts.len(), limits::PARTS_MAX);
         assert_eq!(structure.parts.last().map(|part| part.body_end), Some(structure.size));
     }
@@ -113,7 +116,7 @@ fn parts_with_all_fields_fit_the_row_size_limit() {
         "z".repeat(300)
     );
     let start = "Content-Type: multipart/mixed; boundary=b\r\n\r\n".to_owned();
-    let structure = bounded(repeat(start.as_bytes(), part.as_bytes(), 2_000));
+    let structure = parse_within_limits(repeat(start.as_bytes(), part.as_bytes(), 2_000));
     assert_eq!(structure.parts.len(), limits::PARTS_MAX);
     let is_readable = |part: &mail_message::Part| *part.mime.subtype == *b"x" && part.mime.encoding.is_some();
     assert!(structure.parts[1..].iter().all(is_readable));
@@ -123,7 +126,7 @@ fn parts_with_all_fields_fit_the_row_size_limit() {
         "s".repeat(1_000),
         "\"n\" <a@b.example>,".repeat(100)
     );
-    bounded(repeat(start.as_bytes(), message.as_bytes(), 2_000));
+    parse_within_limits(repeat(start.as_bytes(), message.as_bytes(), 2_000));
 }
 
 #[test]
@@ -141,7 +144,7 @@ fn fields_after_a_thousand_recipients_are_retained() {
     let to: String = (0..1_000).map(recipient).collect();
     let rest = "Subject: party\r\nDate: Mon, 21 Dec 2026 10:00:00 +0000\r\nMessage-ID: <1@example.org>\r\n\r\n";
     let message = format!("From: a@example.org\r\nTo: {to}z@example.org\r\n{rest}");
-    let structure = bounded(std::iter::once(message.as_bytes()));
+    let structure = parse_within_limits(std::iter::once(message.as_bytes()));
     let envelope = structure.parts[0].envelope.as_ref().expect("a message");
     assert!(
         envelope.to.len() > 400 && !envelope.has_all_addresses(),
@@ -151,15 +154,19 @@ fn fields_after_a_thousand_recipients_are_retained() {
     assert!(envelope.subject.is_some() && envelope.date.is_some() && envelope.message_id.is_some());
 
     let message = format!("To: {to}z@example.org\r\nCc: {to}z@example.org\r\nFrom: a@example.org\r\n{rest}");
-    let structure = bounded(std::iter::once(message.as_bytes()));
+    let structure = parse_within_limits(std::iter::once(message.as_bytes()));
     let envelope = structure.parts[0].envelope.as_ref().expect("a message");
     assert_eq!(envelope.from.len(), 1, "of whom it is");
 }
 
 #[test]
 fn boundary_may_use_rfc_2231_continuations() {
-    for written in ["boundary*=us-ascii''a%20b", "boundary*0=\"a \"; boundary*1=b"] {
-        let message = format!("Content-Type: multipart/mixed; {written}\r\n\r\n--a b\r\n\r\nx\r\n--a b--\r\n");
-        assert_eq!(crate::support::check(message.as_bytes()).parts.len(), 2, "{written}");
+    for boundary_param in ["boundary*=us-ascii''a%20b", "boundary*0=\"a \"; boundary*1=b"] {
+        let message = format!("Content-Type: multipart/mixed; {boundary_param}\r\n\r\n--a b\r\n\r\nx\r\n--a b--\r\n");
+        assert_eq!(
+            crate::support::check(message.as_bytes()).parts.len(),
+            2,
+            "{boundary_param}"
+        );
     }
 }

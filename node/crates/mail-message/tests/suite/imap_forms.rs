@@ -5,12 +5,12 @@ use mail_message::{append_body, append_body_structure, append_envelope};
 
 fn forms(message: &str) -> (String, String, String) {
     let structure = check(message.as_bytes());
-    let (mut envelope, mut body, mut full) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut envelope, mut body, mut body_structure) = (Vec::new(), Vec::new(), Vec::new());
     append_envelope(structure.envelope().expect("envelope"), &mut envelope);
     append_body(&structure, &mut body);
-    append_body_structure(&structure, &mut full);
+    append_body_structure(&structure, &mut body_structure);
     let text = |bytes: Vec<u8>| String::from_utf8(bytes).expect("UTF-8");
-    (text(envelope), text(body), text(full))
+    (text(envelope), text(body), text(body_structure))
 }
 
 #[test]

@@ -6,9 +6,9 @@ use mail_message::{SectionText, Structure};
 const MIXED: &str = "Content-Type: multipart/mixed; boundary=b\r\n\r\n";
 
 fn part<'a>(structure: &Structure, message: &'a str, index: usize) -> (&'a str, &'a str) {
-    let at = |range: std::ops::Range<u64>| &message[range.start as usize..range.end as usize];
+    let slice = |range: std::ops::Range<u64>| &message[range.start as usize..range.end as usize];
     let header = structure.header_range(index, 0).expect("part");
-    (at(header), at(structure.body_range(index, 0).expect("part")))
+    (slice(header), slice(structure.body_range(index, 0).expect("part")))
 }
 
 #[test]

@@ -9,7 +9,7 @@ use proptest::prelude::*;
 
 /// Fragments of valid and malformed messages.
 fn fragment() -> impl Strategy<Value = Vec<u8>> {
-    let known = prop::sample::select(vec![
+    let known_fragments = prop::sample::select(vec![
         "\r\n",
         "\n",
         "\r",
@@ -34,7 +34,7 @@ fn fragment() -> impl Strategy<Value = Vec<u8>> {
         "Date: 1 Jan 2020 00:00 +0000\r\n",
     ]);
     prop_oneof![
-        4 => known.prop_map(|text| text.as_bytes().to_vec()),
+        4 => known_fragments.prop_map(|text| text.as_bytes().to_vec()),
         1 => prop::collection::vec(any::<u8>(), 0..12),
     ]
 }

@@ -30,7 +30,7 @@ fn messages(dir: &Path, found: &mut Vec<PathBuf>) {
 }
 
 /// Collects the types of all parts in order, as mail-parser sees them. A part without a type counts as text.
-fn other_types(message: &Message<'_>, index: usize, out: &mut Vec<String>) {
+fn mail_parser_types(message: &Message<'_>, index: usize, out: &mut Vec<String>) {
     let Some(part) = message.parts.get(index) else { return };
     let name = part
         .content_type()
@@ -39,12 +39,12 @@ fn other_types(message: &Message<'_>, index: usize, out: &mut Vec<String>) {
         PartType::Multipart(children) => {
             out.push(name.unwrap_or_default());
             for child in children {
-                other_types(message, *child as usize, out);
+                mail_parser_types(message, *child as usize, out);
             }
         }
         PartType::Message(inner) => {
             out.push("message/rfc822".to_owned());
-            other_types(inner, 0, out);
+            mail_parser_types(inner, 0, out);
         }
         // A multipart without parts is text here, since IMAP cannot show one.
         _ => out.push(
@@ -54,7 +54,7 @@ fn other_types(message: &Message<'_>, index: usize, out: &mut Vec<String>) {
     }
 }
 
-fn own_types(structure: &Structure) -> Vec<String> {
+fn parsed_types(structure: &Structure) -> Vec<String> {
     let name = |raw: &[u8]| String::from_utf8_lossy(raw).into_owned();
     structure
         .parts
@@ -63,36 +63,43 @@ fn own_types(structure: &Structure) -> Vec<String> {
         .collect()
 }
 
-fn agrees(bytes: &[u8], structure: &Structure) -> bool {
+fn matches_mail_parser(bytes: &[u8], structure: &Structure) -> bool {
     // mail-parser panics on some malformed messages. There is nothing to compare for those.
     let parsed = std::panic::catch_unwind(|| MessageParser::default().parse(bytes));
     let Ok(Some(message)) = parsed else {
         return false;
     };
     let mut other = Vec::new();
-    other_types(&message, 0, &mut other);
+    mail_parser_types(&message, 0, &mut other);
     let lower = |types: Vec<String>| -> Vec<String> { types.iter().map(|name| name.to_lowercase()).collect() };
-    lower(other) == lower(own_types(structure))
+    lower(other) == lower(parsed_types(structure))
 }
 
 #[test]
 fn real_messages_parse_to_valid_structures() {
     for message in TYPICAL {
-        assert!(agrees(message.as_bytes(), &check(message.as_bytes())), "{message}");
+        assert!(
+            matches_mail_parser(message.as_bytes(), &check(message.as_bytes())),
+            "{message}"
+        );
     }
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/corpus");
     let mut paths = Vec::new();
     messages(&root, &mut paths);
     paths.sort();
-    let mut agreed = 0;
+    let mut match_count = 0;
     for path in &paths {
         let bytes = std::fs::read(path).expect("read message");
         let structure = check(&bytes);
         search_everything(&structure, &bytes);
-        agreed += usize::from(agrees(&bytes, &structure));
+        match_count += usize::from(matches_mail_parser(&bytes, &structure));
     }
     // Where they differ, the message is malformed, or mail-parser descends into encoded parts.
-    assert!(agreed * 100 >= paths.len() * 95, "{agreed} of {} agree", paths.len());
+    assert!(
+        match_count * 100 >= paths.len() * 95,
+        "{match_count} of {} agree",
+        paths.len()
+    );
 }
 
 fn search_everything(structure: &Structure, bytes: &[u8]) {
@@ -100,9 +107,9 @@ fn search_everything(structure: &Structure, bytes: &[u8]) {
         (SearchScope::Text, "e"),
         (SearchScope::Body, "no such text in any of them"),
     ];
-    let run = |cut: usize| {
+    let run = |chunk_size: usize| {
         let mut search = TextSearch::new(structure, 0, &keys);
-        bytes.chunks(cut).for_each(|chunk| {
+        bytes.chunks(chunk_size).for_each(|chunk| {
             search.push(chunk);
         });
         search.finish()
@@ -124,7 +131,7 @@ fn independent_parser_finds_the_same_parts() {
     ];
     for message in messages {
         let structure = check(message.as_bytes());
-        assert!(agrees(message.as_bytes(), &structure), "{message}");
+        assert!(matches_mail_parser(message.as_bytes(), &structure), "{message}");
         assert!(
             structure
                 .parts

@@ -75,7 +75,7 @@ fn invalid_rows_yield_distinct_errors() {
 #[test]
 fn invariant_violation_is_reported_as_damage() {
     let good = StructureRow::new(read(MESSAGE, 10));
-    let breaks: [fn(&mut StructureRow); 9] = [
+    let corruptions: [fn(&mut StructureRow); 9] = [
         |row| row.structure.parts.clear(),
         |row| row.structure.size -= 1,
         |row| row.structure.parts[1].parent = Some(3),
@@ -86,7 +86,7 @@ fn invariant_violation_is_reported_as_damage() {
         |row| row.structure.parts[0].kind = mail_message::PartKind::Text,
         |row| row.structure.parts[1].kind = mail_message::PartKind::Multipart,
     ];
-    for (nth, damage) in breaks.iter().enumerate() {
+    for (nth, damage) in corruptions.iter().enumerate() {
         let mut row = good.clone();
         damage(&mut row);
         let read = StructureRow::decode(&row.encode());

@@ -33,9 +33,9 @@ pub struct ClaimedRecent {
 impl GroupCommand for AdvanceRecent {
     type Reply = ClaimedRecent;
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<ClaimedRecent, Failure> {
-        let mut account = AccountTxn::begin(work, self.account)?;
-        let row = account.selectable(self.mailbox)?;
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<ClaimedRecent, Failure> {
+        let mut account = AccountTxn::begin(buffer, self.account)?;
+        let row = account.selectable_mailbox(self.mailbox)?;
         let claimed = ClaimedRecent {
             from: row.first_recent,
             to: row.uid_next,

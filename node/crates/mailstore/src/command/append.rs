@@ -75,19 +75,19 @@ impl GroupCommand for AppendMessages {
         }
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Appended, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Appended, Failure> {
         let mut uids: Option<UidRange> = None;
         let mut emails = Vec::with_capacity(self.messages.len());
         let mut prepared = Vec::with_capacity(self.messages.len());
-        for (number, item) in (0..).zip(&self.messages) {
-            prepared.push(self.prepare(work, number, item)?);
+        for (message_index, item) in (0..).zip(&self.messages) {
+            prepared.push(self.prepare(buffer, message_index, item)?);
         }
-        let mut account = AccountTxn::begin(work, self.account)?;
-        let uid_validity = account.selectable(self.mailbox)?.uid_validity;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
+        let uid_validity = account.selectable_mailbox(self.mailbox)?.uid_validity;
         for (item, (body, thread, email)) in self.messages.iter().zip(prepared) {
             account.charge_append(self.mailbox, body.facts.size)?;
-            let keywords = keyword_bits(account.work, self.account, self.mailbox, &item.flags.keywords)?;
-            let new = NewMailboxMessage {
+            let keywords = keyword_bits(account.buffer, self.account, self.mailbox, &item.flags.keywords)?;
+            let new_message = NewMailboxMessage {
                 flags: item.flags.system,
                 keywords,
                 date: item.date,
@@ -98,9 +98,9 @@ impl GroupCommand for AppendMessages {
                 downgraded_size: item.downgraded_size,
                 body,
             };
-            let uid = account.add(self.mailbox, new)?;
+            let uid = account.add(self.mailbox, new_message)?;
             uids = Some(UidRange {
-                first: uids.map_or(uid, |before| before.first),
+                first: uids.map_or(uid, |previous| previous.first),
                 last: uid,
             });
             emails.push(email);
@@ -119,13 +119,13 @@ impl GroupCommand for AppendMessages {
 impl AppendMessages {
     fn prepare(
         &self,
-        work: &mut WriteBuffer<'_, '_>,
-        number: u64,
+        buffer: &mut WriteBuffer<'_, '_>,
+        message_index: u64,
         item: &AppendItem,
     ) -> Result<(crate::state::StoredBody, ThreadId, EmailId), Failure> {
-        let body = adopt_body(work, &item.source)?;
-        let new_thread = || self.seed.thread(self.account, number);
-        let thread = thread_of(work, self.account, &item.thread_keys, new_thread)?;
-        Ok((body, thread, self.seed.email(self.account, number)))
+        let body = adopt_body(buffer, &item.source)?;
+        let new_thread = || self.seed.thread(self.account, message_index);
+        let thread = thread_of(buffer, self.account, &item.thread_keys, new_thread)?;
+        Ok((body, thread, self.seed.email(self.account, message_index)))
     }
 }

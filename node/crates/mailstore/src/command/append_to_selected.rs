@@ -17,8 +17,8 @@ impl GroupCommand for AppendToSelected {
         self.0.level().max(Level::SHARED_FRAMES)
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Self::Reply, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Self::Reply, Failure> {
         let AppendMessages { account, mailbox, .. } = self.0;
-        Ok((self.0.apply(work)?, AdvanceRecent { account, mailbox }.apply(work)?))
+        Ok((self.0.apply(buffer)?, AdvanceRecent { account, mailbox }.apply(buffer)?))
     }
 }

@@ -51,24 +51,24 @@ impl GroupCommand for ChangeOutbound {
     type Reply = Vec<bool>;
 
     fn level(&self) -> Level {
-        Level::MAIL_OUT
+        Level::OUTBOUND_MAIL
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Vec<bool>, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Vec<bool>, Failure> {
         if self.ids.len() > OUTBOUND_ROWS_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
-        let now_ms = work.now_ms();
-        let mut queue = OutboundTxn::begin(work)?;
+        let now_ms = buffer.now_ms();
+        let mut queue = OutboundTxn::begin(buffer)?;
         let mut applied = Vec::with_capacity(self.ids.len());
-        for name in &self.ids {
+        for row_id in &self.ids {
             if self.change == OutboundChange::Release {
-                reset_allowance_if_held(queue.work, *name)?;
+                reset_allowance_if_held(queue.buffer, *row_id)?;
             }
-            if self.change.abandons_delivery(queue.work, *name)? {
-                retain_bounced(queue.work, *name)?;
+            if self.change.abandons_delivery(queue.buffer, *row_id)? {
+                retain_bounced(queue.buffer, *row_id)?;
             }
-            applied.push(queue.change(*name, |row| self.change.apply_to_row(row, now_ms))? == Some(true));
+            applied.push(queue.change(*row_id, |row| self.change.apply_to_row(row, now_ms))? == Some(true));
         }
         queue.finish()?;
         Ok(applied)
@@ -77,11 +77,11 @@ impl GroupCommand for ChangeOutbound {
 
 /// Resets the originator's rate limit if that limit caused the hold: by releasing the row, the administrator vouches for the
 /// originator.
-fn reset_allowance_if_held(work: &mut WriteBuffer<'_, '_>, name: OutboundRowId) -> Result<(), Failure> {
-    match outbound_row(work, name)?.and_then(|row| row.hold) {
+fn reset_allowance_if_held(buffer: &mut WriteBuffer<'_, '_>, row_id: OutboundRowId) -> Result<(), Failure> {
+    match outbound_row(buffer, row_id)?.and_then(|row| row.hold) {
         Some(Hold::HourlyAllowance | Hold::DailyAllowance) => {
-            let originator = outbound_message(work, name)?.envelope.originator;
-            reset_allowance(work, &originator)
+            let originator = outbound_message(buffer, row_id)?.envelope.originator;
+            reset_allowance(buffer, &originator)
         }
         Some(Hold::Administrator | Hold::Restored) | None => Ok(()),
     }
@@ -90,10 +90,10 @@ fn reset_allowance_if_held(work: &mut WriteBuffer<'_, '_>, name: OutboundRowId) 
 impl OutboundChange {
     /// Whether the action ends delivery attempts for a recipient of the row. The action targets only the row: if the row is a
     /// bounce, the bounced message must be retained.
-    fn abandons_delivery(self, rows: &impl Rows, name: OutboundRowId) -> Result<bool, Failure> {
+    fn abandons_delivery(self, rows: &impl Rows, row_id: OutboundRowId) -> Result<bool, Failure> {
         Ok(match self {
-            Self::Bounce => outbound_row(rows, name)?.is_some_and(|row| row.waiting().next().is_some()),
-            Self::Remove => outbound_row(rows, name)?.is_some(),
+            Self::Bounce => outbound_row(rows, row_id)?.is_some_and(|row| row.pending_recipients().next().is_some()),
+            Self::Remove => outbound_row(rows, row_id)?.is_some(),
             Self::Retry | Self::Hold | Self::Release => false,
         })
     }
@@ -101,14 +101,20 @@ impl OutboundChange {
     /// Applies the action. Returns `false` if it is not applicable to the row.
     fn apply_to_row(self, row: &mut OutboundRow, now_ms: u64) -> bool {
         match self {
-            Self::Retry if row.is_active() => row.attempt_ms = row.attempt_ms.min(now_ms),
+            Self::Retry if row.is_active() => row.next_attempt_ms = row.next_attempt_ms.min(now_ms),
             Self::Hold if row.is_active() => row.hold = Some(Hold::Administrator),
-            Self::Release if row.hold.is_some() => (row.hold, row.attempt_ms, row.since_ms) = (None, now_ms, now_ms),
-            Self::Bounce if row.waiting().next().is_some() => {
-                for to in row.recipients.iter_mut().filter(|to| to.progress.is_pending()) {
-                    (to.progress, to.pending_dsn) = (
+            Self::Release if row.hold.is_some() => {
+                (row.hold, row.next_attempt_ms, row.lifetime_start_ms) = (None, now_ms, now_ms)
+            }
+            Self::Bounce if row.pending_recipients().next().is_some() => {
+                for recipient in row
+                    .recipients
+                    .iter_mut()
+                    .filter(|recipient| recipient.progress.is_pending())
+                {
+                    (recipient.progress, recipient.pending_dsn) = (
                         Progress::Bounced,
-                        to.dsn.effective_notify().failure.then_some(row.dsn_count),
+                        recipient.dsn.effective_notify().failure.then_some(row.dsn_count),
                     );
                 }
                 (row.hold, row.dsn_count, row.dsn_due_ms) = (None, row.dsn_count.saturating_add(1), now_ms);

@@ -6,7 +6,7 @@ use mail_model::{Level, LogIndex, NodeId};
 use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
-use crate::limits::{CLAIM_MS, OUTBOUND_ROWS_PER_COMMAND};
+use crate::limits::{CLAIM_LEASE_MS, OUTBOUND_ROWS_PER_COMMAND};
 use crate::record::{Claim, OutboundRowId, OutboundSummary, SubQueue};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, WriteBuffer};
@@ -44,25 +44,25 @@ impl GroupCommand for ClaimOutbound {
     type Reply = ClaimedRows;
 
     fn level(&self) -> Level {
-        Level::MAIL_OUT
+        Level::OUTBOUND_MAIL
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<ClaimedRows, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<ClaimedRows, Failure> {
         let mut recipients_left = self.recipients_max as usize;
         if recipients_left > OUTBOUND_ROWS_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
-        let (now_ms, entry) = (work.now_ms(), work.index());
-        let mut queue = OutboundTxn::begin(work)?;
-        let names = queue.process_sub_queue(self.sub_queue, now_ms, recipients_left, |row| {
-            let Some(left) = recipients_left.checked_sub(row.recipients.len()) else {
+        let (now_ms, entry) = (buffer.now_ms(), buffer.index());
+        let mut queue = OutboundTxn::begin(buffer)?;
+        let row_ids = queue.process_sub_queue(self.sub_queue, now_ms, recipients_left, |row| {
+            let Some(remaining) = recipients_left.checked_sub(row.recipients.len()) else {
                 return false;
             };
-            recipients_left = left;
+            recipients_left = remaining;
             row.claim = Some(Claim {
                 node: self.node,
                 entry,
-                until_ms: now_ms.saturating_add(CLAIM_MS),
+                until_ms: now_ms.saturating_add(CLAIM_LEASE_MS),
                 purpose: row.purpose(now_ms),
             });
             true
@@ -71,7 +71,7 @@ impl GroupCommand for ClaimOutbound {
             queue.mark_served(self.sub_queue);
         }
         let summary = queue.finish()?;
-        Ok(ClaimedRows { ids: names, summary })
+        Ok(ClaimedRows { ids: row_ids, summary })
     }
 }
 
@@ -88,18 +88,18 @@ impl GroupCommand for RenewClaims {
     type Reply = Vec<bool>;
 
     fn level(&self) -> Level {
-        Level::MAIL_OUT
+        Level::OUTBOUND_MAIL
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Vec<bool>, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Vec<bool>, Failure> {
         if self.claims.len() > OUTBOUND_ROWS_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
-        let until_ms = work.now_ms().saturating_add(CLAIM_MS);
-        let mut queue = OutboundTxn::begin(work)?;
+        let until_ms = buffer.now_ms().saturating_add(CLAIM_LEASE_MS);
+        let mut queue = OutboundTxn::begin(buffer)?;
         let mut renewed = Vec::with_capacity(self.claims.len());
-        for (name, entry) in &self.claims {
-            let is_renewed = queue.change(*name, |row| {
+        for (row_id, entry) in &self.claims {
+            let is_renewed = queue.change(*row_id, |row| {
                 let is_active = row.is_active();
                 let claim = row.claim.as_mut().filter(|claim| claim.entry == *entry && is_active);
                 claim.map(|claim| claim.until_ms = until_ms).is_some()
@@ -124,15 +124,15 @@ impl GroupCommand for ReleaseClaims {
     type Reply = bool;
 
     fn level(&self) -> Level {
-        Level::MAIL_OUT
+        Level::OUTBOUND_MAIL
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
-        let lane = SubQueue::ClaimedBy(self.node);
-        let mut queue = OutboundTxn::begin(work)?;
-        queue.process_sub_queue(lane, u64::MAX, OUTBOUND_ROWS_PER_COMMAND, |row| {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
+        let sub_queue = SubQueue::ClaimedBy(self.node);
+        let mut queue = OutboundTxn::begin(buffer)?;
+        queue.process_sub_queue(sub_queue, u64::MAX, OUTBOUND_ROWS_PER_COMMAND, |row| {
             row.claim.take().is_some()
         })?;
-        Ok(queue.finish()?.sub_queue(lane).is_some())
+        Ok(queue.finish()?.sub_queue(sub_queue).is_some())
     }
 }

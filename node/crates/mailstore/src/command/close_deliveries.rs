@@ -69,58 +69,58 @@ impl GroupCommand for CloseDeliveries {
             .iter()
             .any(|closed| closed.scope == CloseScope::Outbound)
         {
-            true => Level::MAIL_OUT,
+            true => Level::OUTBOUND_MAIL,
             false => Level::FIRST,
         }
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         if self.deliveries.len() > CLOSES_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
         for closed in &self.deliveries {
             if closed.scope == CloseScope::Source {
-                close_queued(work, closed)?;
+                close_queued(buffer, closed)?;
                 continue;
             }
             if closed.scope == CloseScope::Outbound {
-                close_outbound(work, closed)?;
+                close_outbound(buffer, closed)?;
                 continue;
             }
             // Only `Target` can create a row, so only that scope must check for an erased account.
-            if closed.scope == CloseScope::Target && work.bytes(&key::erased(closed.account))?.is_some() {
+            if closed.scope == CloseScope::Target && buffer.bytes(&key::erased(closed.account))?.is_some() {
                 continue;
             }
-            let mut redelivery = DeliveryDedup::read(work, closed.account, closed.key)?;
+            let mut dedup_state = DeliveryDedup::read(buffer, closed.account, closed.key)?;
             if closed.scope == CloseScope::Target {
-                redelivery.close(work.now_ms(), closed.acknowledged_ms);
+                dedup_state.close(buffer.now_ms(), closed.acknowledged_ms);
             } else {
-                redelivery.close_unqueued(closed.delivery);
+                dedup_state.close_unqueued(closed.delivery);
             }
-            redelivery.write(work);
+            dedup_state.write(buffer);
         }
         Ok(())
     }
 }
 
 /// Marks the queued attempts at this message as acknowledged by the client.
-fn close_queued(work: &mut WriteBuffer<'_, '_>, closed: &ClosedDelivery) -> Result<(), Failure> {
-    for (row_key, bytes) in work.rows(&key::queued_with_key(closed.key), QUEUED_PER_COMMAND)? {
+fn close_queued(buffer: &mut WriteBuffer<'_, '_>, closed: &ClosedDelivery) -> Result<(), Failure> {
+    for (row_key, bytes) in buffer.rows(&key::queued_with_key(closed.key), QUEUED_PER_COMMAND)? {
         let row: QueuedRow = codec::decode("queue row", &bytes)?;
         if row.acknowledged_ms.is_none() && row.received_ms <= closed.acknowledged_ms {
             let acknowledged_ms = Some(closed.acknowledged_ms);
-            work.put(row_key, &QueuedRow { acknowledged_ms, ..row });
+            buffer.put(row_key, &QueuedRow { acknowledged_ms, ..row });
         }
     }
     Ok(())
 }
 
 /// Ends duplicate detection for a remote recipient. An identical message that the client sent later stays open.
-fn close_outbound(work: &mut WriteBuffer<'_, '_>, closed: &ClosedDelivery) -> Result<(), Failure> {
-    let row: Option<OutboundDedupRow> = work.row("taken row", &key::outbound_dedup(closed.key))?;
+fn close_outbound(buffer: &mut WriteBuffer<'_, '_>, closed: &ClosedDelivery) -> Result<(), Failure> {
+    let row: Option<OutboundDedupRow> = buffer.row("taken row", &key::outbound_dedup(closed.key))?;
     if let Some(row) = row.filter(|row| row.received_ms <= closed.acknowledged_ms) {
-        work.delete(key::outbound_dedup(closed.key));
-        work.delete(due_row(row.due_ms, &Due::OutboundDedup(closed.key)));
+        buffer.delete(key::outbound_dedup(closed.key));
+        buffer.delete(due_row(row.due_ms, &Due::OutboundDedup(closed.key)));
     }
     Ok(())
 }

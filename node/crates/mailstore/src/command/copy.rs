@@ -62,16 +62,16 @@ pub struct Copied {
 impl GroupCommand for CopyMessages {
     type Reply = Copied;
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Copied, Failure> {
-        self.copy(work, Amount::default(), false)
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Copied, Failure> {
+        self.copy(buffer, Amount::default(), false)
     }
 }
 
 impl GroupCommand for CopyStep {
     type Reply = Copied;
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Copied, Failure> {
-        self.copy.copy(work, self.later_steps, self.only_to_delete)
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Copied, Failure> {
+        self.copy.copy(buffer, self.later_steps, self.only_to_delete)
     }
 
     fn level(&self) -> Level {
@@ -80,24 +80,29 @@ impl GroupCommand for CopyStep {
 }
 
 impl CopyMessages {
-    fn copy(&self, work: &mut WriteBuffer<'_, '_>, later: Amount, only_to_delete: bool) -> Result<Copied, Failure> {
-        let found = hot_rows(work, self.account, self.from, &self.uids, MESSAGES_PER_COPY)?;
-        let mut account = AccountTxn::begin(work, self.account)?;
-        let mut amounts = found.iter().map(|(_, hot)| Amount::of(hot));
+    fn copy(
+        &self,
+        buffer: &mut WriteBuffer<'_, '_>,
+        later_steps: Amount,
+        only_to_delete: bool,
+    ) -> Result<Copied, Failure> {
+        let messages = hot_rows(buffer, self.account, self.from, &self.uids, MESSAGES_PER_COPY)?;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
+        let mut amounts = messages.iter().map(|(_, hot)| Amount::of(hot));
         let last = amounts.next_back().unwrap_or_default();
         let all_but_last = amounts.fold(Amount::default(), Amount::plus);
-        let refusal = if only_to_delete {
+        let rejection_reason = if only_to_delete {
             Some(Rejection::OverQuota)
         } else {
-            account.rejection_reason(self.to, all_but_last.plus(later))?
+            account.rejection_reason(self.to, all_but_last.plus(later_steps))?
         };
-        if let Some(rejection) = refusal
-            && (self.from == self.to || !account.overdraw(self.to, all_but_last.plus(last), later)?)
+        if let Some(rejection) = rejection_reason
+            && (self.from == self.to || !account.overdraw(self.to, all_but_last.plus(last), later_steps)?)
         {
             return Err(rejection.into());
         }
-        account.selectable(self.from)?;
-        let copied = copy_all(&mut account, self.from, &found, self.to)?;
+        account.selectable_mailbox(self.from)?;
+        let copied = copy_all(&mut account, self.from, &messages, self.to)?;
         if copied.target.is_some() {
             account.finish();
         }
@@ -109,19 +114,19 @@ impl CopyMessages {
 pub(super) fn copy_all(
     account: &mut AccountTxn<'_, '_, '_>,
     from: MailboxId,
-    found: &[(Uid, HotRow)],
+    messages: &[(Uid, HotRow)],
     to: MailboxId,
 ) -> Result<Copied, Failure> {
-    let uid_validity = account.selectable(to)?.uid_validity;
+    let uid_validity = account.selectable_mailbox(to)?.uid_validity;
     let mut target: Option<UidRange> = None;
-    for (uid, hot) in found {
+    for (uid, hot) in messages {
         let last = account.copy(from, *uid, hot, to)?;
         target = Some(UidRange {
             first: target.map_or(last, |range| range.first),
             last,
         });
     }
-    let source = found.iter().map(|(uid, _)| *uid).collect();
+    let source = messages.iter().map(|(uid, _)| *uid).collect();
     Ok(Copied {
         uid_validity,
         source,

@@ -22,9 +22,9 @@ pub struct CreateMailbox {
 impl GroupCommand for CreateMailbox {
     type Reply = MailboxId;
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<MailboxId, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<MailboxId, Failure> {
         check_name(&self.name)?;
-        let mut account = AccountTxn::begin(work, self.account)?;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
         let id = create_selectable(&mut account, &self.name)?;
         account.finish();
         Ok(id)
@@ -37,8 +37,8 @@ pub(super) fn create_selectable(
     name: &MailboxName,
 ) -> Result<MailboxId, Failure> {
     let parent = create_parents(account, name)?;
-    let special_use = account.use_of_name(parent, name.leaf())?;
-    match child(account.work, account.account, parent, name.leaf())? {
+    let special_use = account.special_use_for_name(parent, name.leaf())?;
+    match child(account.buffer, account.account, parent, name.leaf())? {
         None => account.create(parent, name.leaf(), special_use),
         // The mailbox was deleted while it had children, and got a new id and UIDVALIDITY at that time.
         Some(id) if account.mailbox(id)?.no_select => {
@@ -58,16 +58,16 @@ pub(super) fn find_or_create(
     to: &MailboxName,
     subscribes: bool,
 ) -> Result<MailboxId, Failure> {
-    let mut new = Vec::new();
+    let mut missing_names = Vec::new();
     for name in std::iter::successors(Some(to.clone()), MailboxName::parent) {
-        match find(account.work, account.account, &name) {
+        match find(account.buffer, account.account, &name) {
             Ok(id) if name == *to && !account.mailbox(id)?.no_select => return account.check_writable(id).map(|()| id),
             Ok(_) if name != *to => break,
-            Ok(_) | Err(Failure::Rejected(Rejection::NoSuchMailbox)) => new.push(name),
+            Ok(_) | Err(Failure::Rejected(Rejection::NoSuchMailbox)) => missing_names.push(name),
             Err(failure) => return Err(failure),
         }
     }
-    for name in new.iter().filter(|_| subscribes) {
+    for name in missing_names.iter().filter(|_| subscribes) {
         account.try_subscribe(name.as_str())?;
     }
     create_selectable(account, to)
@@ -83,19 +83,19 @@ pub(super) fn check_name(name: &MailboxName) -> Result<(), Rejection> {
 
 /// Returns the parent of `name`, creating missing ancestors.
 pub(super) fn create_parents(account: &mut AccountTxn<'_, '_, '_>, name: &MailboxName) -> Result<MailboxId, Failure> {
-    let mut at = TOP;
+    let mut parent = TOP;
     let leaves: Vec<_> = name.leaves().collect();
     for leaf in &leaves[..leaves.len().saturating_sub(1)] {
-        at = match child(account.work, account.account, at, leaf)? {
+        parent = match child(account.buffer, account.account, parent, leaf)? {
             Some(id) => {
                 account.check_writable(id)?;
                 id
             }
             None => {
-                let special_use = account.use_of_name(at, leaf)?;
-                account.create(at, leaf, special_use)?
+                let special_use = account.special_use_for_name(parent, leaf)?;
+                account.create(parent, leaf, special_use)?
             }
         };
     }
-    Ok(at)
+    Ok(parent)
 }

@@ -27,49 +27,49 @@ pub struct DeleteMailbox {
 impl GroupCommand for DeleteMailbox {
     type Reply = ();
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
-        self.delete(work, DeletedMailFate::Discarded)
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        self.delete(buffer, DeletedMailFate::Discarded)
     }
 }
 
 impl DeleteCommand for DeleteMailbox {
-    fn delete(&self, work: &mut WriteBuffer<'_, '_>, fate: DeletedMailFate) -> Result<(), Failure> {
-        let id = find(work, self.account, &self.name)?;
+    fn delete(&self, buffer: &mut WriteBuffer<'_, '_>, fate: DeletedMailFate) -> Result<(), Failure> {
+        let id = find(buffer, self.account, &self.name)?;
         if id == INBOX {
             return Err(Rejection::InboxStays.into());
         }
-        delete_mailbox(work, self.account, id, fate)
+        delete_mailbox(buffer, self.account, id, fate)
     }
 }
 
 /// Deletes a mailbox that is not INBOX.
 pub(super) fn delete_mailbox(
-    work: &mut WriteBuffer<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     owner: AccountId,
     id: MailboxId,
     fate: DeletedMailFate,
 ) -> Result<(), Failure> {
-    let children = work.rows(&key::children(owner, id), MAILBOXES_MAX)?;
-    let mut account = AccountTxn::begin(work, owner)?;
+    let children = buffer.rows(&key::children(owner, id), MAILBOXES_MAX)?;
+    let mut account = AccountTxn::begin(buffer, owner)?;
     let row = account.mailbox(id)?.clone();
     if row.no_select && !children.is_empty() {
         return Err(Rejection::HasChildren.into());
     }
     account.row.messages = account.row.messages.saturating_sub(u64::from(row.messages));
     account.row.used_bytes = account.row.used_bytes.saturating_sub(row.bytes);
-    let held = Amount {
+    let mailbox_usage = Amount {
         messages: row.messages.into(),
         bytes: row.bytes,
     };
-    account.repay_overdraft(held);
-    account.count_restored(id, |sum| sum.minus(held))?;
+    account.repay_overdraft(mailbox_usage);
+    account.update_restored_total(id, |sum| sum.minus(mailbox_usage))?;
     let fate = if account.is_restored(id)? {
         DeletedMailFate::Discarded
     } else {
         fate
     };
     if fate == DeletedMailFate::Retained && !row.no_select {
-        account.retain_mailbox(id, held)?;
+        account.retain_mailbox(id, mailbox_usage)?;
     }
     account.remove_mailbox(id)?;
     if children.is_empty() {
@@ -79,13 +79,13 @@ pub(super) fn delete_mailbox(
         account.touch(placeholder)?.no_select = true;
         for (child_key, bytes) in children {
             let child = codec::decode("name row", &bytes)?;
-            account.work.delete(child_key);
+            account.buffer.delete(child_key);
             let child_row = account.touch(child)?;
             child_row.parent = placeholder;
             let new_key = key::name(owner, placeholder, &child_row.leaf);
-            account.work.put(new_key, &child);
+            account.buffer.put(new_key, &child);
         }
     }
     account.finish();
-    begin_mailbox_cleanup(work, owner, id, held, fate)
+    begin_mailbox_cleanup(buffer, owner, id, mailbox_usage, fate)
 }

@@ -139,7 +139,7 @@ impl GroupCommand for Deliver {
     type Reply = Delivered;
 
     fn level(&self) -> Level {
-        let level = |to: &DeliverTo| match to {
+        let level = |recipient: &DeliverTo| match recipient {
             DeliverTo { is_junk: true, .. } => Level::SCREENING,
             DeliverTo {
                 downgraded_size: Some(_),
@@ -150,32 +150,31 @@ impl GroupCommand for Deliver {
         self.recipients.iter().map(level).max().unwrap_or(Level::FIRST)
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Delivered, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Delivered, Failure> {
         if self.recipients.len() > RECIPIENTS_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
-        let mut decided = Vec::with_capacity(self.recipients.len());
-        for to in &self.recipients {
-            decided.push(self.check_recipient(work, to)?);
+        let mut checks = Vec::with_capacity(self.recipients.len());
+        for recipient in &self.recipients {
+            checks.push(self.check_recipient(buffer, recipient)?);
         }
-        if decided
-            .iter()
-            .all(|before| matches!(before, RecipientCheck::Decided(_)))
-        {
+        if checks.iter().all(|check| matches!(check, RecipientCheck::Decided(_))) {
             if let (BodySource::Upload { upload, .. }, None | Some(CrossGroupDelivery::Queued { .. })) =
                 (&self.source, self.cross_group)
             {
-                discard_upload(work, *upload)?;
+                discard_upload(buffer, *upload)?;
             }
-            let outcomes = decided.into_iter().filter_map(RecipientCheck::decided).collect();
+            let outcomes = checks.into_iter().filter_map(RecipientCheck::decided).collect();
             return Ok(Delivered { body: None, outcomes });
         }
-        let body = adopt_body(work, &self.source)?;
+        let body = adopt_body(buffer, &self.source)?;
         let mut outcomes = Vec::with_capacity(self.recipients.len());
-        for (number, (to, decided)) in (0..).zip(self.recipients.iter().zip(decided)) {
-            outcomes.push(match decided {
+        for (recipient_index, (recipient, checks)) in (0..).zip(self.recipients.iter().zip(checks)) {
+            outcomes.push(match checks {
                 RecipientCheck::Decided(outcome) => outcome,
-                RecipientCheck::Open(redelivery) => self.deliver(work, number, to, body, redelivery)?,
+                RecipientCheck::Open(redelivery) => {
+                    self.deliver(buffer, recipient_index, recipient, body, redelivery)?
+                }
             });
         }
         Ok(Delivered {
@@ -204,21 +203,21 @@ impl RecipientCheck {
 
 /// Returns the reason to reject a recipient, if any.
 fn rejection_reason(
-    work: &WriteBuffer<'_, '_>,
-    to: &DeliverTo,
-    heeds_quota: bool,
+    buffer: &WriteBuffer<'_, '_>,
+    recipient: &DeliverTo,
+    enforces_quota: bool,
 ) -> Result<Option<Rejection>, Failure> {
-    let row = match account_row(work, to.account) {
+    let row = match account_row(buffer, recipient.account) {
         Err(Failure::Rejected(rejection)) => return Ok(Some(rejection)),
         row => row?,
     };
-    let inbox = mailbox_row(work, to.account, INBOX)?;
+    let inbox = mailbox_row(buffer, recipient.account, INBOX)?;
     // A sender sees the message count limit as an ordinary full mailbox.
-    let has_free_quota = row.has_free_quota_after(work.level(), Amount::default())
-        && check_counts(work.level(), row.messages + 1, u64::from(inbox.messages) + 1).is_ok();
-    Ok(if heeds_quota && !has_free_quota {
+    let has_free_quota = row.has_free_quota_after(buffer.level(), Amount::default())
+        && check_counts(buffer.level(), row.messages + 1, u64::from(inbox.messages) + 1).is_ok();
+    Ok(if enforces_quota && !has_free_quota {
         Some(Rejection::OverQuota)
-    } else if to.prefix.len() > PREFIX_BYTES_MAX {
+    } else if recipient.prefix.len() > PREFIX_BYTES_MAX {
         Some(Rejection::Limit(LimitKind::Size))
     } else {
         (inbox.next_uid() > u64::from(u32::MAX)).then_some(Rejection::Limit(LimitKind::Uids))
@@ -226,34 +225,38 @@ fn rejection_reason(
 }
 
 impl Deliver {
-    fn check_recipient(&self, work: &mut WriteBuffer<'_, '_>, to: &DeliverTo) -> Result<RecipientCheck, Failure> {
+    fn check_recipient(
+        &self,
+        buffer: &mut WriteBuffer<'_, '_>,
+        recipient: &DeliverTo,
+    ) -> Result<RecipientCheck, Failure> {
         let mut redelivery = None;
-        if let Some(key) = to.key {
-            let mut dedup_state = DeliveryDedup::read(work, to.account, key)?;
-            if let Some(placed) = dedup_state.duplicate_of(self.attempt()) {
-                let mut account = match AccountTxn::begin(work, to.account) {
+        if let Some(key) = recipient.key {
+            let mut dedup_state = DeliveryDedup::read(buffer, recipient.account, key)?;
+            if let Some(placement) = dedup_state.duplicate_of(self.attempt()) {
+                let mut account = match AccountTxn::begin(buffer, recipient.account) {
                     // The account is being erased, and this row is not removed yet. Other recipients are unaffected.
                     Err(Failure::Rejected(rejection)) => {
                         return Ok(RecipientCheck::Decided(RecipientOutcome::Rejected(rejection)));
                     }
-                    begun => begun?,
+                    result => result?,
                 };
                 account.row.suppressed += 1;
                 account.finish_quietly();
-                dedup_state.record_duplicate(work.now_ms(), self.attempt());
-                dedup_state.write(work);
-                return Ok(RecipientCheck::Decided(RecipientOutcome::Duplicate(placed)));
+                dedup_state.record_duplicate(buffer.now_ms(), self.attempt());
+                dedup_state.write(buffer);
+                return Ok(RecipientCheck::Decided(RecipientOutcome::Duplicate(placement)));
             }
             redelivery = Some(Box::new(dedup_state));
         }
-        let heeds_quota = !matches!(
+        let is_quota_enforced = !matches!(
             self.cross_group,
             Some(CrossGroupDelivery::Queued {
                 enforces_quota: false,
                 ..
             })
         );
-        let refusal = rejection_reason(work, to, heeds_quota)?.map(RecipientOutcome::Rejected);
+        let refusal = rejection_reason(buffer, recipient, is_quota_enforced)?.map(RecipientOutcome::Rejected);
         Ok(refusal.map_or(RecipientCheck::Open(redelivery), RecipientCheck::Decided))
     }
 
@@ -269,34 +272,38 @@ impl Deliver {
 
     fn deliver(
         &self,
-        work: &mut WriteBuffer<'_, '_>,
-        number: u64,
-        to: &DeliverTo,
+        buffer: &mut WriteBuffer<'_, '_>,
+        recipient_index: u64,
+        recipient: &DeliverTo,
         body: StoredBody,
-        redelivery: Option<Box<DeliveryDedup>>,
+        dedup_state: Option<Box<DeliveryDedup>>,
     ) -> Result<RecipientOutcome, Failure> {
-        let new_thread = || self.seed.thread(to.account, number);
-        let thread = thread_of(work, to.account, &self.thread_keys, new_thread)?;
-        let email = self.seed.email(to.account, number);
-        let mut account = AccountTxn::begin(work, to.account)?;
-        let new = NewMailboxMessage {
+        let new_thread = || self.seed.thread(recipient.account, recipient_index);
+        let thread = thread_of(buffer, recipient.account, &self.thread_keys, new_thread)?;
+        let email = self.seed.email(recipient.account, recipient_index);
+        let mut account = AccountTxn::begin(buffer, recipient.account)?;
+        let new_message = NewMailboxMessage {
             flags: SystemFlags::NONE,
             keywords: KeywordBits::default(),
             date: self.date,
             email,
             thread,
-            prefix: to.prefix.clone(),
+            prefix: recipient.prefix.clone(),
             pop3: None,
-            downgraded_size: to.downgraded_size,
+            downgraded_size: recipient.downgraded_size,
             body,
         };
-        let junk = if to.is_junk { account.junk()? } else { None };
+        let junk = if recipient.is_junk {
+            account.junk_mailbox()?
+        } else {
+            None
+        };
         let mailbox = junk.unwrap_or(INBOX);
-        let uid = account.add(mailbox, new)?;
+        let uid = account.add(mailbox, new_message)?;
         let uid_validity = account.mailbox(mailbox)?.uid_validity;
         account.finish();
-        if let Some(mut redelivery) = redelivery {
-            let placed = Placement {
+        if let Some(mut dedup_state) = dedup_state {
+            let placement = Placement {
                 delivery: self.delivery,
                 mailbox,
                 uid_validity,
@@ -304,8 +311,8 @@ impl Deliver {
                 email,
                 received_ms: self.received_ms,
             };
-            redelivery.record_stored(work.now_ms(), self.attempt(), placed);
-            redelivery.write(work);
+            dedup_state.record_stored(buffer.now_ms(), self.attempt(), placement);
+            dedup_state.write(buffer);
         }
         Ok(RecipientOutcome::Stored {
             mailbox,

@@ -12,7 +12,7 @@ use crate::command::{GroupCommand, RecipientSelection};
 use crate::id::{DeliveryId, DeliveryKey};
 use crate::key;
 use crate::limits::{
-    OUTBOUND_PREFIX_BYTES_MAX, OUTBOUND_RECIPIENTS_MAX, OUTBOUND_ROW_RECIPIENTS_MAX, PATH_BYTES_MAX, REDELIVERY_MS,
+    DEDUP_WINDOW_MS, OUTBOUND_PREFIX_BYTES_MAX, OUTBOUND_RECIPIENTS_MAX, OUTBOUND_ROW_RECIPIENTS_MAX, PATH_BYTES_MAX,
 };
 use crate::record::path::mailbox;
 use crate::record::{
@@ -49,7 +49,7 @@ pub struct EnqueueOutbound {
     pub envelope: OutboundEnvelope,
     /// The recipients, each with its key for duplicate detection.
     #[n(6)]
-    pub recipients: Vec<(OutgoingTo, DeliveryKey)>,
+    pub recipients: Vec<(RemoteRecipient, DeliveryKey)>,
     /// The charge against the originator's rate limit, if any.
     #[n(7)]
     pub allowance: Option<Allowance>,
@@ -59,12 +59,12 @@ pub struct EnqueueOutbound {
     /// From level 11 on: the message is the bounce for these recipients. Their original message would be lost if the bounce fails
     /// too.
     #[n(9)]
-    pub bounces: Option<RecipientSelection>,
+    pub bounce_for: Option<RecipientSelection>,
 }
 
 /// One recipient at another site.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct OutgoingTo {
+pub struct RemoteRecipient {
     /// The forward path.
     #[cbor(n(0), with = "mailbox")]
     pub mailbox: Mailbox,
@@ -98,46 +98,46 @@ impl GroupCommand for EnqueueOutbound {
 
     fn level(&self) -> Level {
         let is_forwarded = self.recipients.iter().any(|(to, _)| to.forwarded.is_some());
-        match is_forwarded || self.stored_sender.is_some() || self.bounces.is_some() {
+        match is_forwarded || self.stored_sender.is_some() || self.bounce_for.is_some() {
             true => Level::FORWARDING,
-            false => Level::MAIL_OUT,
+            false => Level::OUTBOUND_MAIL,
         }
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Enqueued, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Enqueued, Failure> {
         self.check()?;
-        let (mut new, mut first) = (Vec::new(), self.delivery);
+        let (mut new_recipients, mut original_delivery) = (Vec::new(), self.delivery);
         for (to, key) in &self.recipients {
-            match self.record_recipient(work, *key)? {
-                Some(earlier) => first = earlier,
-                None => new.push(to),
+            match self.record_recipient(buffer, *key)? {
+                Some(earlier) => original_delivery = earlier,
+                None => new_recipients.push(to),
             }
         }
-        if new.is_empty() {
+        if new_recipients.is_empty() {
             if let BodySource::Upload { upload, .. } = self.source {
-                discard_upload(work, upload)?;
+                discard_upload(buffer, upload)?;
             }
-            return Ok(Enqueued::Duplicate(first));
+            return Ok(Enqueued::Duplicate(original_delivery));
         }
-        let name = OutboundRowId {
-            queued_ms: work.now_ms(),
+        let row_id = OutboundRowId {
+            queued_ms: buffer.now_ms(),
             delivery: self.delivery,
             number: 0,
         };
-        if work.bytes(&key::outbound_message(name))?.is_some() {
+        if buffer.bytes(&key::outbound_message(row_id))?.is_some() {
             return Err(Rejection::Malformed.into());
         }
         let hold = match self.allowance {
-            Some(allowance) => charge_allowance(work, &self.envelope.originator, allowance)?,
+            Some(allowance) => charge_allowance(buffer, &self.envelope.originator, allowance)?,
             None => None,
         };
-        let rows = rows_for(&new, hold, name.queued_ms);
-        let body = adopt_body(work, &self.source)?;
+        let rows = rows_for(&new_recipients, hold, row_id.queued_ms);
+        let body = adopt_body(buffer, &self.source)?;
         if let Some(stored) = &self.stored_sender {
-            store_sender(work, stored)?;
+            store_sender(buffer, stored)?;
         }
-        let bounced = match &self.bounces {
-            Some(failed) => undeliverable_of(work, failed)?.map(Box::new),
+        let bounced = match &self.bounce_for {
+            Some(failed) => undeliverable_of(buffer, failed)?.map(Box::new),
             None => None,
         };
         let message = OutboundMessage {
@@ -149,8 +149,8 @@ impl GroupCommand for EnqueueOutbound {
             rows: u16::try_from(rows.len()).map_err(|_| Rejection::Malformed)?,
             bounced,
         };
-        let mut queue = OutboundTxn::begin(work)?;
-        queue.add(name, &message, &rows)?;
+        let mut queue = OutboundTxn::begin(buffer)?;
+        queue.add(row_id, &message, &rows)?;
         queue.finish()?;
         Ok(hold.map_or(Enqueued::Queued, Enqueued::Held))
     }
@@ -162,20 +162,20 @@ impl EnqueueOutbound {
             Originator::Forwarding(name) => Some(name),
             Originator::Account(_) | Originator::Host(_) | Originator::Cluster => None,
         };
-        let own = [
+        let message_texts = [
             self.message_id.as_ref(),
             self.envelope.dsn.envelope_id.as_ref(),
             forwarder,
         ];
         let originals = self.recipients.iter().map(|(to, _)| to.dsn.original.as_ref());
-        let mut texts = originals.chain(own).flatten();
-        let is_legal = |to: &OutgoingTo| match to.mailbox.host() {
+        let mut texts = originals.chain(message_texts).flatten();
+        let is_valid_host = |to: &RemoteRecipient| match to.mailbox.host() {
             Host::Domain(domain) => domain.as_str().len() <= DOMAIN_BYTES_MAX,
             Host::Literal(_) => true,
         };
-        let are_legal =
-            self.recipients.iter().all(|(to, _)| is_legal(to)) && self.bounces.iter().all(RecipientSelection::is_valid);
-        if self.recipients.is_empty() || !are_legal || texts.any(|text| text.len() > PATH_BYTES_MAX) {
+        let are_recipients_valid = self.recipients.iter().all(|(to, _)| is_valid_host(to))
+            && self.bounce_for.iter().all(RecipientSelection::is_valid);
+        if self.recipients.is_empty() || !are_recipients_valid || texts.any(|text| text.len() > PATH_BYTES_MAX) {
             return Err(Rejection::Malformed);
         }
         if self.recipients.len() > OUTBOUND_RECIPIENTS_MAX || self.envelope.prefix.len() > OUTBOUND_PREFIX_BYTES_MAX {
@@ -187,52 +187,52 @@ impl EnqueueOutbound {
     /// Records a recipient for duplicate detection. Returns the earlier transaction that queued the message for it, if any.
     fn record_recipient(
         &self,
-        work: &mut WriteBuffer<'_, '_>,
+        buffer: &mut WriteBuffer<'_, '_>,
         key: DeliveryKey,
     ) -> Result<Option<DeliveryId>, Failure> {
-        if let Some(row) = work.row::<OutboundDedupRow>("taken row", &key::outbound_dedup(key))? {
+        if let Some(row) = buffer.row::<OutboundDedupRow>("taken row", &key::outbound_dedup(key))? {
             return Ok(Some(row.delivery));
         }
         let row = OutboundDedupRow {
             delivery: self.delivery,
             received_ms: self.received_ms,
-            due_ms: work.now_ms().saturating_add(REDELIVERY_MS),
+            due_ms: buffer.now_ms().saturating_add(DEDUP_WINDOW_MS),
         };
-        work.put(key::outbound_dedup(key), &row);
-        work.put_bytes(due_row(row.due_ms, &Due::OutboundDedup(key)), Vec::new());
+        buffer.put(key::outbound_dedup(key), &row);
+        buffer.put_bytes(due_row(row.due_ms, &Due::OutboundDedup(key)), Vec::new());
         Ok(None)
     }
 }
 
 /// Builds one row for each host, in the order in which the hosts first appear. A host with many recipients gets several rows.
-fn rows_for(recipients: &[&OutgoingTo], hold: Option<Hold>, now_ms: u64) -> Vec<OutboundRow> {
+fn rows_for(recipients: &[&RemoteRecipient], hold: Option<Hold>, now_ms: u64) -> Vec<OutboundRow> {
     let mut rows: Vec<OutboundRow> = Vec::new();
     let mut open_rows = HashMap::new();
-    for to in recipients {
-        let at = *open_rows.entry(to.mailbox.host()).or_insert(rows.len());
-        if at == rows.len() {
+    for recipient in recipients {
+        let row_index = *open_rows.entry(recipient.mailbox.host()).or_insert(rows.len());
+        if row_index == rows.len() {
             rows.push(OutboundRow {
                 recipients: Vec::new(),
-                node: to.node,
+                node: recipient.node,
                 claim: None,
                 hold,
                 attempts: 0,
-                attempt_ms: now_ms,
+                next_attempt_ms: now_ms,
                 dsn_due_ms: 0,
                 dsn_count: 0,
-                since_ms: now_ms,
+                lifetime_start_ms: now_ms,
             });
         }
-        rows[at].recipients.push(OutboundRecipient {
-            mailbox: to.mailbox.clone(),
-            dsn: to.dsn.clone(),
+        rows[row_index].recipients.push(OutboundRecipient {
+            mailbox: recipient.mailbox.clone(),
+            dsn: recipient.dsn.clone(),
             progress: Progress::Waiting,
             last_outcome: None,
             pending_dsn: None,
-            forwarded: to.forwarded,
+            forwarded: recipient.forwarded,
         });
-        if rows[at].recipients.len() == OUTBOUND_ROW_RECIPIENTS_MAX {
-            open_rows.remove(to.mailbox.host());
+        if rows[row_index].recipients.len() == OUTBOUND_ROW_RECIPIENTS_MAX {
+            open_rows.remove(recipient.mailbox.host());
         }
     }
     rows

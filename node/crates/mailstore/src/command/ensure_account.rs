@@ -25,28 +25,28 @@ pub struct EnsureAccount {
 impl GroupCommand for EnsureAccount {
     type Reply = bool;
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
-        if work.bytes(&key::account(self.account))?.is_some() {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
+        if buffer.bytes(&key::account(self.account))?.is_some() {
             return Ok(false);
         }
-        if work.bytes(&key::erased(self.account))?.is_some() {
+        if buffer.bytes(&key::erased(self.account))?.is_some() {
             return Err(Rejection::NoSuchAccount.into());
         }
         let row = AccountRow {
             quota_bytes: self.quota_bytes,
             // The address may have belonged to another account. Mail clients must not reuse what they cached for it.
-            uid_validity: u32::try_from(work.now_ms() / 1_000).unwrap_or_default(),
-            created_ms: work.now_ms(),
+            uid_validity: u32::try_from(buffer.now_ms() / 1_000).unwrap_or_default(),
+            created_ms: buffer.now_ms(),
             ..AccountRow::default()
         };
-        let mut account = AccountTxn::with_row(work, self.account, row);
+        let mut account = AccountTxn::with_row(buffer, self.account, row);
         let inbox = account.create(TOP, MailboxName::inbox().as_str(), None)?;
         assert_eq!(inbox, INBOX, "the first id of an account");
         // Some mail clients show only subscribed mailboxes.
         account.subscribe(MailboxName::inbox().as_str());
-        for special in SpecialUse::ALL {
-            let name = special.mailbox();
-            account.create(TOP, name, Some(special))?;
+        for special_use in SpecialUse::ALL {
+            let name = special_use.mailbox();
+            account.create(TOP, name, Some(special_use))?;
             account.subscribe(name);
         }
         account.finish();

@@ -8,7 +8,7 @@ use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
 use crate::key;
-use crate::limits::ERASED_ROWS;
+use crate::limits::ERASE_BATCH_ROWS;
 use crate::record::ErasedRow;
 use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::erase_batch;
@@ -19,7 +19,7 @@ pub struct EraseAccount {
     /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// The batch size in rows, at most [`ERASED_ROWS`].
+    /// The batch size in rows, at most [`ERASE_BATCH_ROWS`].
     #[n(1)]
     pub rows: u32,
 }
@@ -27,22 +27,22 @@ pub struct EraseAccount {
 impl GroupCommand for EraseAccount {
     type Reply = bool;
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
-        let mark = key::erased(self.account);
-        let reached = match work.row("mark of an erased account", &mark)? {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
+        let marker_key = key::erased(self.account);
+        let resume_key = match buffer.row("mark of an erased account", &marker_key)? {
             Some(ErasedRow { last_removed_key: None }) => return Ok(true),
             Some(ErasedRow {
-                last_removed_key: Some(reached),
-            }) => reached,
+                last_removed_key: Some(resume_key),
+            }) => resume_key,
             None => Vec::new(),
         };
-        let rows = self.rows.clamp(1, ERASED_ROWS);
-        let reached = erase_batch(work, self.account, reached, rows as usize)?;
-        let is_done = reached.is_none();
-        work.put(
-            mark,
+        let rows = self.rows.clamp(1, ERASE_BATCH_ROWS);
+        let resume_key = erase_batch(buffer, self.account, resume_key, rows as usize)?;
+        let is_done = resume_key.is_none();
+        buffer.put(
+            marker_key,
             &ErasedRow {
-                last_removed_key: reached,
+                last_removed_key: resume_key,
             },
         );
         Ok(is_done)

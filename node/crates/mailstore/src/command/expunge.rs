@@ -38,24 +38,24 @@ pub struct Expunged {
 impl GroupCommand for Expunge {
     type Reply = Expunged;
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Expunged, Failure> {
-        self.delete(work, DeletedMailFate::Discarded)
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Expunged, Failure> {
+        self.delete(buffer, DeletedMailFate::Discarded)
     }
 }
 
 impl DeleteCommand for Expunge {
-    fn delete(&self, work: &mut WriteBuffer<'_, '_>, fate: DeletedMailFate) -> Result<Expunged, Failure> {
-        let mut found = hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)?;
-        let mut account = AccountTxn::begin(work, self.account)?;
-        account.selectable(self.mailbox)?;
+    fn delete(&self, buffer: &mut WriteBuffer<'_, '_>, fate: DeletedMailFate) -> Result<Expunged, Failure> {
+        let mut messages = hot_rows(buffer, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)?;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
+        account.selectable_mailbox(self.mailbox)?;
         let modseq = account.modseq;
-        found.retain(|(_, hot)| hot.flags.contains(SystemFlags::DELETED));
-        account.delete(self.mailbox, &found, fate)?;
-        if !found.is_empty() {
+        messages.retain(|(_, hot)| hot.flags.contains(SystemFlags::DELETED));
+        account.delete(self.mailbox, &messages, fate)?;
+        if !messages.is_empty() {
             account.finish();
         }
         Ok(Expunged {
-            uids: found.iter().map(|(uid, _)| *uid).collect(),
+            uids: messages.iter().map(|(uid, _)| *uid).collect(),
             modseq,
         })
     }

@@ -30,20 +30,20 @@ pub struct LockMaildrop {
 impl GroupCommand for LockMaildrop {
     type Reply = u64;
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<u64, Failure> {
-        account_row(work, self.account)?;
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<u64, Failure> {
+        account_row(buffer, self.account)?;
         let key = key::maildrop(self.account);
-        let held: Option<MaildropRow> = work.row("maildrop lock", &key)?;
-        let own = held.is_some_and(|row| row.holder == self.holder);
-        if self.renew && !own {
+        let current_lock: Option<MaildropRow> = buffer.row("maildrop lock", &key)?;
+        let is_holder = current_lock.is_some_and(|row| row.holder == self.holder);
+        if self.renew && !is_holder {
             return Err(Rejection::MaildropLockLost.into());
         }
-        if held.is_some_and(|row| !own && row.until_ms > work.now_ms()) {
+        if current_lock.is_some_and(|row| !is_holder && row.until_ms > buffer.now_ms()) {
             return Err(Rejection::MaildropInUse.into());
         }
-        let until_ms = work.now_ms().saturating_add(MAILDROP_LEASE_MS);
+        let until_ms = buffer.now_ms().saturating_add(MAILDROP_LEASE_MS);
         let holder = self.holder;
-        work.put(key, &MaildropRow { holder, until_ms });
+        buffer.put(key, &MaildropRow { holder, until_ms });
         Ok(until_ms)
     }
 }
@@ -62,16 +62,16 @@ pub struct UnlockMaildrop {
 impl GroupCommand for UnlockMaildrop {
     type Reply = ();
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
-        unlock(work, self.account, self.holder)
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        unlock(buffer, self.account, self.holder)
     }
 }
 
-pub(super) fn unlock(work: &mut WriteBuffer<'_, '_>, account: AccountId, holder: LockId) -> Result<(), Failure> {
+pub(super) fn unlock(buffer: &mut WriteBuffer<'_, '_>, account: AccountId, holder: LockId) -> Result<(), Failure> {
     let key = key::maildrop(account);
-    let held: Option<MaildropRow> = work.row("maildrop lock", &key)?;
-    if held.is_some_and(|row| row.holder == holder) {
-        work.delete(key);
+    let current_lock: Option<MaildropRow> = buffer.row("maildrop lock", &key)?;
+    if current_lock.is_some_and(|row| row.holder == holder) {
+        buffer.delete(key);
     }
     Ok(())
 }

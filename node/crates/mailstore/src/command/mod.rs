@@ -54,7 +54,7 @@ pub use copy::{Copied, CopyMessages, CopyStep};
 pub use create_mailbox::CreateMailbox;
 pub use delete_mailbox::DeleteMailbox;
 pub use deliver::{CrossGroupDelivery, Deliver, DeliverTo, Delivered, RecipientOutcome};
-pub use enqueue_outbound::{EnqueueOutbound, Enqueued, OutgoingTo};
+pub use enqueue_outbound::{EnqueueOutbound, Enqueued, RemoteRecipient};
 pub use ensure_account::EnsureAccount;
 pub use erase_account::EraseAccount;
 pub use expunge::{Expunge, Expunged};
@@ -62,7 +62,7 @@ pub use maildrop_lock::{LockMaildrop, UnlockMaildrop};
 pub use move_messages::MoveMessages;
 pub use pop3_quit::Pop3Quit;
 pub use purge_deleted::{PurgeDeleted, PurgeOutcome};
-pub use queue::{CompleteQueued, Enqueue, EnqueueFor, QueueEntryId, Retry, RetryQueued};
+pub use queue::{CompleteQueued, Enqueue, QueueEntryId, QueuedRecipient, Retry, RetryQueued};
 pub use rename_mailbox::RenameMailbox;
 pub use reopen::{Reopen, Reopened};
 pub use restore::{RestoreMailbox, RestoreMessages, RestoredFolderOptions, RestoredItem};
@@ -78,7 +78,7 @@ pub use store_flags::{StoreFlags, StoreMode, Stored};
 pub use store_unchanged::StoreUnchanged;
 pub use subscribe::SetSubscription;
 pub use sweep::{Sweep, Swept};
-pub use undelete::{ForgetDeleted, Undelete};
+pub use undelete::{PurgeMessages, Undelete};
 pub use undeliverable::{RecipientSelection, RemoveUndeliverable, RetainUndeliverable};
 pub use upload::{AbortUpload, UploadPiece};
 
@@ -104,7 +104,7 @@ pub(crate) trait GroupCommand: Into<AnyCommand> {
     type Reply: Encode<()> + for<'b> Decode<'b, ()>;
 
     /// Changes the state.
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Self::Reply, Failure>;
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Self::Reply, Failure>;
 
     /// The minimum group level: that of the command, or of the newest field that it uses.
     fn level(&self) -> Level {
@@ -192,7 +192,7 @@ impl AnyCommand {
             | Self::DeleteMailboxRetaining(_)
             // Undelete adds no body, and cannot be postponed, because full shelves purge deleted mail.
             | Self::Undelete(_)
-            | Self::ForgetDeleted(_)
+            | Self::PurgeMessages(_)
             | Self::PurgeDeleted(_)
             | Self::RenameMailbox(_)
             | Self::AdvanceRecent(_)
@@ -260,7 +260,7 @@ commands! {
     51 Pop3QuitRetaining
     52 DeleteMailboxRetaining
     53 Undelete
-    54 ForgetDeleted
+    54 PurgeMessages
     55 PurgeDeleted
     60 RestoreMailbox
     61 RestoreMessages

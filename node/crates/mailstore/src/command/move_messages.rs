@@ -31,15 +31,15 @@ pub struct MoveMessages {
 impl GroupCommand for MoveMessages {
     type Reply = Copied;
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Copied, Failure> {
-        let found = hot_rows(work, self.account, self.from, &self.uids, MESSAGES_PER_COMMAND)?;
-        let mut account = AccountTxn::begin(work, self.account)?;
-        account.selectable(self.from)?;
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Copied, Failure> {
+        let messages = hot_rows(buffer, self.account, self.from, &self.uids, MESSAGES_PER_COMMAND)?;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
+        account.selectable_mailbox(self.from)?;
         if self.from != self.to {
-            account.check_move(self.to, found.len() as u64)?;
+            account.check_move(self.to, messages.len() as u64)?;
         }
-        let moved = super::copy::copy_all(&mut account, self.from, &found, self.to)?;
-        account.expunge(self.from, &found, ExpungeReason::Moved)?;
+        let moved = super::copy::copy_all(&mut account, self.from, &messages, self.to)?;
+        account.expunge(self.from, &messages, ExpungeReason::Moved)?;
         if moved.target.is_some() {
             account.finish();
         }

@@ -36,23 +36,23 @@ pub struct Pop3Quit {
 impl GroupCommand for Pop3Quit {
     type Reply = u32;
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<u32, Failure> {
-        self.delete(work, DeletedMailFate::Discarded)
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<u32, Failure> {
+        self.delete(buffer, DeletedMailFate::Discarded)
     }
 }
 
 impl DeleteCommand for Pop3Quit {
-    fn delete(&self, work: &mut WriteBuffer<'_, '_>, fate: DeletedMailFate) -> Result<u32, Failure> {
-        let found = hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COPY)?;
-        super::maildrop_lock::unlock(work, self.account, self.holder)?;
-        let mut account = AccountTxn::begin(work, self.account)?;
-        if account.selectable(self.mailbox)?.uid_validity != self.uid_validity {
+    fn delete(&self, buffer: &mut WriteBuffer<'_, '_>, fate: DeletedMailFate) -> Result<u32, Failure> {
+        let messages = hot_rows(buffer, self.account, self.mailbox, &self.uids, MESSAGES_PER_COPY)?;
+        super::maildrop_lock::unlock(buffer, self.account, self.holder)?;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
+        if account.selectable_mailbox(self.mailbox)?.uid_validity != self.uid_validity {
             return Err(Rejection::UidValidityChanged.into());
         }
-        account.delete(self.mailbox, &found, fate)?;
-        if !found.is_empty() {
+        account.delete(self.mailbox, &messages, fate)?;
+        if !messages.is_empty() {
             account.finish();
         }
-        Ok(u32::try_from(found.len()).unwrap_or(u32::MAX))
+        Ok(u32::try_from(messages.len()).unwrap_or(u32::MAX))
     }
 }

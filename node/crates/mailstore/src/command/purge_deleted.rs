@@ -32,7 +32,7 @@ pub struct PurgeOutcome {
     pub freed_bytes: u64,
     /// Another entry may find more to purge.
     #[n(2)]
-    pub more: bool,
+    pub has_more: bool,
 }
 
 impl GroupCommand for PurgeDeleted {
@@ -42,23 +42,23 @@ impl GroupCommand for PurgeDeleted {
         Level::UNDELETE
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<PurgeOutcome, Failure> {
-        let Some(by_ms) = work.now_ms().checked_sub(self.retention_ms) else {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<PurgeOutcome, Failure> {
+        let Some(cutoff_ms) = buffer.now_ms().checked_sub(self.retention_ms) else {
             return Ok(PurgeOutcome::default());
         };
-        let mut purger = DeletedMailPurger::freeing(self.target_bytes.unwrap_or(u64::MAX));
-        for (key, _) in work.rows(&key::deletions_by(by_ms), SWEEP_ROWS)? {
+        let mut purger = DeletedMailPurger::with_byte_goal(self.target_bytes.unwrap_or(u64::MAX));
+        for (key, _) in buffer.rows(&key::deletions_by(cutoff_ms), SWEEP_ROWS)? {
             if !purger.should_continue() {
                 break;
             }
             let (_, account, modseq) = key::deletion_age_of(&key).ok_or_else(|| missing("name in an age row"))?;
-            let deletion = Deletion::open(work, account, modseq)?.ok_or_else(|| missing("deletion row"))?;
-            purger.purge_from(work, deletion)?;
+            let deletion = Deletion::open(buffer, account, modseq)?.ok_or_else(|| missing("deletion row"))?;
+            purger.purge_from(buffer, deletion)?;
         }
         Ok(PurgeOutcome {
             messages: purger.messages,
             freed_bytes: purger.freed_bytes,
-            more: !purger.should_continue() && !purger.has_reached_goal(),
+            has_more: !purger.should_continue() && !purger.has_reached_goal(),
         })
     }
 }

@@ -14,7 +14,7 @@ use crate::limits::{
 use crate::record::{QueuedRow, RequestedDsn};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, WriteBuffer};
-use crate::state::{BodySource, StoredBody, adopt_body, reference, release};
+use crate::state::{BodySource, StoredBody, add_body_reference, adopt_body, release};
 
 /// Queues a message for recipients whose groups are unreachable, or who are over quota.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -36,7 +36,7 @@ pub struct Enqueue {
     pub message_id: Option<String>,
     /// The recipients.
     #[n(5)]
-    pub recipients: Vec<EnqueueFor>,
+    pub recipients: Vec<QueuedRecipient>,
     /// When the transaction began, in milliseconds since 1970 by the clock of the receiving node.
     #[n(6)]
     pub received_ms: u64,
@@ -44,7 +44,7 @@ pub struct Enqueue {
 
 /// One recipient.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct EnqueueFor {
+pub struct QueuedRecipient {
     /// The account.
     #[n(0)]
     pub account: AccountId,
@@ -77,30 +77,30 @@ impl GroupCommand for Enqueue {
     type Reply = Option<LogIndex>;
 
     fn level(&self) -> Level {
-        let level = |to: &EnqueueFor| match to {
-            EnqueueFor { is_junk: true, .. } => Level::SCREENING,
-            EnqueueFor {
+        let level = |recipient: &QueuedRecipient| match recipient {
+            QueuedRecipient { is_junk: true, .. } => Level::SCREENING,
+            QueuedRecipient {
                 requested_dsn: Some(_), ..
-            } => Level::MAIL_OUT,
+            } => Level::OUTBOUND_MAIL,
             _ => Level::FIRST,
         };
         self.recipients.iter().map(level).max().unwrap_or(Level::FIRST)
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Option<LogIndex>, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Option<LogIndex>, Failure> {
         self.check()?;
-        let mut new = Vec::with_capacity(self.recipients.len());
-        for to in &self.recipients {
-            if work.bytes(&key::queued(to.key, self.delivery))?.is_none() {
-                new.push(to);
+        let mut new_recipients = Vec::with_capacity(self.recipients.len());
+        for recipient in &self.recipients {
+            if buffer.bytes(&key::queued(recipient.key, self.delivery))?.is_none() {
+                new_recipients.push(recipient);
             }
         }
-        if new.is_empty() {
+        if new_recipients.is_empty() {
             return Ok(None);
         }
-        let body = adopt_body(work, &self.source)?;
-        for to in new {
-            self.put(work, to, body)?;
+        let body = adopt_body(buffer, &self.source)?;
+        for recipient in new_recipients {
+            self.put(buffer, recipient, body)?;
         }
         Ok(Some(body.id))
     }
@@ -108,13 +108,19 @@ impl GroupCommand for Enqueue {
 
 impl Enqueue {
     fn check(&self) -> Result<(), Rejection> {
-        let is_path = |path: &str| path.len() <= PATH_BYTES_MAX;
-        let asked = self.recipients.iter().flat_map(|to| &to.requested_dsn);
-        let mut parameters = asked.flat_map(|asked| asked.message.envelope_id.iter().chain(&asked.recipient.original));
-        let paths_fit = is_path(&self.sender)
-            && parameters.all(|text| is_path(text))
-            && self.message_id.as_deref().is_none_or(is_path)
-            && self.recipients.iter().all(|to| is_path(&to.recipient));
+        let fits_path_limit = |path: &str| path.len() <= PATH_BYTES_MAX;
+        let dsn_requests = self.recipients.iter().flat_map(|to| &to.requested_dsn);
+        let mut parameters = dsn_requests.flat_map(|dsn_requests| {
+            dsn_requests
+                .message
+                .envelope_id
+                .iter()
+                .chain(&dsn_requests.recipient.original)
+        });
+        let paths_fit = fits_path_limit(&self.sender)
+            && parameters.all(|text| fits_path_limit(text))
+            && self.message_id.as_deref().is_none_or(fits_path_limit)
+            && self.recipients.iter().all(|to| fits_path_limit(&to.recipient));
         if self.recipients.is_empty() || self.recipients.len() > RECIPIENTS_PER_COMMAND || !paths_fit {
             return Err(Rejection::Malformed);
         }
@@ -124,30 +130,35 @@ impl Enqueue {
         Ok(())
     }
 
-    fn put(&self, work: &mut WriteBuffer<'_, '_>, to: &EnqueueFor, body: StoredBody) -> Result<(), Failure> {
-        let next_ms = work.now_ms().saturating_add(QUEUE_RETRY_MS_MIN);
+    fn put(
+        &self,
+        buffer: &mut WriteBuffer<'_, '_>,
+        recipient: &QueuedRecipient,
+        body: StoredBody,
+    ) -> Result<(), Failure> {
+        let next_ms = buffer.now_ms().saturating_add(QUEUE_RETRY_MS_MIN);
         let row = QueuedRow {
-            account: to.account,
-            group: to.group,
+            account: recipient.account,
+            group: recipient.group,
             body: body.id,
-            prefix: to.prefix.clone(),
+            prefix: recipient.prefix.clone(),
             date: self.date,
             sender: self.sender.clone(),
-            recipient: to.recipient.clone(),
+            recipient: recipient.recipient.clone(),
             message_id: self.message_id.clone(),
-            queued_ms: work.now_ms(),
+            queued_ms: buffer.now_ms(),
             attempts: 0,
-            next_ms,
+            next_attempt_ms: next_ms,
             acknowledged_ms: None,
             received_ms: self.received_ms,
-            enforces_quota: to.enforces_quota,
-            requested_dsn: to.requested_dsn.clone(),
-            is_junk: to.is_junk,
+            enforces_quota: recipient.enforces_quota,
+            requested_dsn: recipient.requested_dsn.clone(),
+            is_junk: recipient.is_junk,
             is_restored: false,
         };
-        reference(work, body.id)?;
-        work.put(key::queued(to.key, self.delivery), &row);
-        work.put_bytes(key::queue_due(next_ms, to.key, self.delivery), Vec::new());
+        add_body_reference(buffer, body.id)?;
+        buffer.put(key::queued(recipient.key, self.delivery), &row);
+        buffer.put_bytes(key::queue_due(next_ms, recipient.key, self.delivery), Vec::new());
         Ok(())
     }
 }
@@ -176,7 +187,7 @@ pub struct RetryQueued {
 pub struct Retry {
     /// The queued delivery.
     #[n(0)]
-    pub name: QueueEntryId,
+    pub id: QueueEntryId,
     /// The number of attempts before this one.
     #[n(1)]
     pub attempts: u32,
@@ -188,22 +199,27 @@ pub struct Retry {
 impl GroupCommand for RetryQueued {
     type Reply = ();
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         if self.retries.len() > QUEUED_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
-        for Retry { name, attempts, group } in &self.retries {
+        for Retry {
+            id: name,
+            attempts,
+            group,
+        } in &self.retries
+        {
             let key = key::queued(name.key, name.delivery);
-            let row: Option<QueuedRow> = work.row("queue row", &key)?;
+            let row: Option<QueuedRow> = buffer.row("queue row", &key)?;
             let Some(mut row) = row.filter(|row| row.attempts == *attempts) else {
                 continue;
             };
-            work.delete(key::queue_due(row.next_ms, name.key, name.delivery));
+            buffer.delete(key::queue_due(row.next_attempt_ms, name.key, name.delivery));
             row.attempts = row.attempts.saturating_add(1);
             row.group = *group;
-            row.next_ms = work.now_ms().saturating_add(retry_delay_ms(row.attempts));
-            work.put_bytes(key::queue_due(row.next_ms, name.key, name.delivery), Vec::new());
-            work.put(key, &row);
+            row.next_attempt_ms = buffer.now_ms().saturating_add(retry_delay_ms(row.attempts));
+            buffer.put_bytes(key::queue_due(row.next_attempt_ms, name.key, name.delivery), Vec::new());
+            buffer.put(key, &row);
         }
         Ok(())
     }
@@ -220,23 +236,23 @@ fn retry_delay_ms(attempts: u32) -> u64 {
 pub struct CompleteQueued {
     /// At most [`QUEUED_PER_COMMAND`]. Rows that are already gone are skipped.
     #[n(0)]
-    pub done: Vec<QueueEntryId>,
+    pub ids: Vec<QueueEntryId>,
 }
 
 impl GroupCommand for CompleteQueued {
     type Reply = ();
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
-        if self.done.len() > QUEUED_PER_COMMAND {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        if self.ids.len() > QUEUED_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
-        for name in &self.done {
-            let key = key::queued(name.key, name.delivery);
-            let row: Option<QueuedRow> = work.row("queue row", &key)?;
+        for id in &self.ids {
+            let key = key::queued(id.key, id.delivery);
+            let row: Option<QueuedRow> = buffer.row("queue row", &key)?;
             if let Some(row) = row {
-                work.delete(key);
-                work.delete(key::queue_due(row.next_ms, name.key, name.delivery));
-                release(work, row.body)?;
+                buffer.delete(key);
+                buffer.delete(key::queue_due(row.next_attempt_ms, id.key, id.delivery));
+                release(buffer, row.body)?;
             }
         }
         Ok(())

@@ -34,39 +34,39 @@ pub struct RenameMailbox {
 impl GroupCommand for RenameMailbox {
     type Reply = ();
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         check_name(&self.to)?;
-        let id = find(work, self.account, &self.from)?;
-        match find(work, self.account, &self.to) {
+        let id = find(buffer, self.account, &self.from)?;
+        match find(buffer, self.account, &self.to) {
             Ok(_) => return Err(Rejection::MailboxExists.into()),
             Err(Failure::Rejected(Rejection::NoSuchMailbox)) => {}
             Err(failure) => return Err(failure),
         }
         if id == INBOX {
-            return self.move_inbox(work);
+            return self.move_inbox(buffer);
         }
         if self.to.is_below(&self.from) {
             return Err(Rejection::BelowItself.into());
         }
-        self.check_names_below(work)?;
-        let mut account = AccountTxn::begin(work, self.account)?;
+        self.check_names_below(buffer)?;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
         let parent = create_parents(&mut account, &self.to)?;
         let (modseq, was_restored) = (account.modseq, account.is_restored(id)?);
         let leaf = self.to.leaf().to_owned();
         let row = account.touch(id)?;
-        let (was_below, old) = (row.parent, key::name(self.account, row.parent, &row.leaf));
+        let (old_parent, old_key) = (row.parent, key::name(self.account, row.parent, &row.leaf));
         (row.parent, row.leaf, row.renamed_modseq) = (parent, leaf.clone(), modseq);
         row.restored = None;
-        account.work.delete(old);
-        account.work.put(key::name(self.account, parent, &leaf), &id);
-        account.remove_empty_parents(was_below)?;
-        if account.work.level() >= Level::ACCOUNT_RULES {
+        account.buffer.delete(old_key);
+        account.buffer.put(key::name(self.account, parent, &leaf), &id);
+        account.remove_empty_parents(old_parent)?;
+        if account.buffer.level() >= Level::ACCOUNT_RULES {
             account.touch(id)?.special_use = None;
             self.move_subscriptions(&mut account)?;
         }
         account.finish();
         if was_restored {
-            recount_restored(work, self.account)?;
+            recount_restored(buffer, self.account)?;
         }
         Ok(())
     }
@@ -74,33 +74,33 @@ impl GroupCommand for RenameMailbox {
 
 impl RenameMailbox {
     /// Checks that the new names of all descendants are valid.
-    fn check_names_below(&self, work: &WriteBuffer<'_, '_>) -> Result<(), Failure> {
-        for name in full_names(&all_mailboxes(work, self.account)?).values() {
-            let below = name
+    fn check_names_below(&self, buffer: &WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        for name in full_names(&all_mailboxes(buffer, self.account)?).values() {
+            let suffix = name
                 .strip_prefix(self.from.as_str())
                 .filter(|rest| rest.starts_with(mail_model::SEPARATOR));
-            let legal = below.is_none_or(|rest| MailboxName::new(&format!("{}{rest}", self.to)).is_ok());
-            if !legal {
+            let is_valid = suffix.is_none_or(|rest| MailboxName::new(&format!("{}{rest}", self.to)).is_ok());
+            if !is_valid {
                 return Err(Rejection::Limit(LimitKind::NameLength).into());
             }
         }
         Ok(())
     }
 
-    fn move_inbox(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
-        let all = UidSet::of_ranges([(mail_model::Uid::MIN, mail_model::Uid::MAX)]);
-        let found = hot_rows(work, self.account, INBOX, &all, MESSAGES_PER_COPY)?;
-        let mut account = AccountTxn::begin(work, self.account)?;
+    fn move_inbox(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        let all_uids = UidSet::from_ranges([(mail_model::Uid::MIN, mail_model::Uid::MAX)]);
+        let messages = hot_rows(buffer, self.account, INBOX, &all_uids, MESSAGES_PER_COPY)?;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
         let parent = create_parents(&mut account, &self.to)?;
-        let to = match child(account.work, self.account, parent, self.to.leaf())? {
+        let to = match child(account.buffer, self.account, parent, self.to.leaf())? {
             // The parents that were just created do not include the name itself.
             Some(_) => return Err(Rejection::MailboxExists.into()),
             None => account.create(parent, self.to.leaf(), None)?,
         };
-        super::copy::copy_all(&mut account, INBOX, &found, to)?;
-        account.expunge(INBOX, &found, ExpungeReason::Moved)?;
+        super::copy::copy_all(&mut account, INBOX, &messages, to)?;
+        account.expunge(INBOX, &messages, ExpungeReason::Moved)?;
         account.copy_entries(INBOX, to)?;
-        if account.work.level() >= Level::ACCOUNT_RULES
+        if account.buffer.level() >= Level::ACCOUNT_RULES
             && account.is_subscribed(self.from.as_str())?
             && !account.is_subscribed(self.to.as_str())?
             && (account.row.subscriptions as usize) < SUBSCRIPTIONS_MAX
@@ -114,14 +114,14 @@ impl RenameMailbox {
     /// Renames the subscriptions. Otherwise mail clients that show only subscribed mailboxes would hide the renamed ones.
     fn move_subscriptions(&self, account: &mut AccountTxn<'_, '_, '_>) -> Result<(), Failure> {
         let prefix = key::subscription(self.account, self.from.as_str());
-        for (key, _) in account.work.rows(&KeyRange::prefix(&prefix), SUBSCRIPTIONS_MAX)? {
+        for (key, _) in account.buffer.rows(&KeyRange::prefix(&prefix), SUBSCRIPTIONS_MAX)? {
             let rest = std::str::from_utf8(&key[prefix.len()..]).map_err(|_| missing("name of a subscription"))?;
             let is_renamed = rest.is_empty() || rest.starts_with(mail_model::SEPARATOR);
             // A subscribed name without a mailbox may become too long. It is then left unchanged.
-            if is_renamed && let Ok(new) = MailboxName::new(&format!("{}{rest}", self.to)) {
+            if is_renamed && let Ok(new_name) = MailboxName::new(&format!("{}{rest}", self.to)) {
                 account.unsubscribe(&format!("{}{rest}", self.from));
-                if !account.is_subscribed(new.as_str())? {
-                    account.subscribe(new.as_str());
+                if !account.is_subscribed(new_name.as_str())? {
+                    account.subscribe(new_name.as_str());
                 }
             }
         }

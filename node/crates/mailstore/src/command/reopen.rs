@@ -19,7 +19,7 @@ use crate::{codec, key};
 pub struct Reopen {
     /// How many UIDs, modseqs, mailbox ids and UIDVALIDITYs to skip.
     #[n(0)]
-    pub skipped: u32,
+    pub skip_count: u32,
     /// The accounts that the directory assigns to this group. The directory's backup may be newer than the group's.
     #[n(1)]
     pub accounts: Vec<EnsureAccount>,
@@ -62,34 +62,34 @@ impl GroupCommand for Reopen {
         Level::BACKUP
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Reopened, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Reopened, Failure> {
         let mut reopened = Reopened::default();
         for ensure in &self.accounts {
-            match ensure.apply(work) {
+            match ensure.apply(buffer) {
                 Ok(is_new) => reopened.created.extend(is_new.then_some(ensure.account)),
                 Err(Failure::Rejected(_)) => reopened.erased.push(ensure.account),
                 Err(failure) => return Err(failure),
             }
         }
-        advance_counters(work, self.skipped, SkipVisibility::WithNextMessage)?;
-        for (name, bytes) in work.rows(&key::all_queued(), usize::MAX)? {
+        advance_counters(buffer, self.skip_count, SkipVisibility::WithNextMessage)?;
+        for (row_key, bytes) in buffer.rows(&key::all_queued(), usize::MAX)? {
             let mut row: QueuedRow = codec::decode("queued row", &bytes)?;
             // Time spent in the backup does not count toward the queue lifetime.
-            (row.is_restored, row.queued_ms) = (true, work.now_ms());
-            work.put(name, &row);
+            (row.is_restored, row.queued_ms) = (true, buffer.now_ms());
+            buffer.put(row_key, &row);
         }
-        let rows = work.rows(&key::outbound_rows_from(0), usize::MAX)?;
-        let mut queue = OutboundTxn::begin(work)?;
+        let rows = buffer.rows(&key::outbound_rows_from(0), usize::MAX)?;
+        let mut queue = OutboundTxn::begin(buffer)?;
         for (row, _) in rows {
-            let name = key::outbound_id_of(&row).ok_or_else(|| missing("name of an outbound row"))?;
-            queue.change(name, hold)?;
+            let row_key = key::outbound_id_of(&row).ok_or_else(|| missing("name of an outbound row"))?;
+            queue.change(row_key, hold_restored_row)?;
         }
         queue.finish()?;
         Ok(reopened)
     }
 }
 
-fn hold(row: &mut OutboundRow) {
+fn hold_restored_row(row: &mut OutboundRow) {
     (row.claim, row.node) = (None, None);
     // Keep a rate limit hold, so that spam is not released together with the other restored rows. However, only `Hold::Restored`
     // stops a pending DSN.

@@ -35,7 +35,7 @@ pub struct RestoreMailbox {
     pub subscribes: bool,
     /// If set, the top level of the name is marked as a restored mailbox.
     #[n(3)]
-    pub beside: Option<RestoredFolderOptions>,
+    pub restored_folder: Option<RestoredFolderOptions>,
 }
 
 /// Settings of a restored top-level mailbox. A second restore of the same snapshot can only extend its lifetime and make it
@@ -64,7 +64,7 @@ pub struct RestoreMessages {
     pub mailbox: MailboxId,
     /// The account's last restore step, as known to the proposing node.
     #[n(2)]
-    pub after: Option<RestoreStep>,
+    pub previous_step: Option<RestoreStep>,
     /// This step.
     #[n(3)]
     pub step: RestoreStep,
@@ -106,12 +106,12 @@ impl GroupCommand for RestoreMailbox {
         Level::BACKUP
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<MailboxId, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<MailboxId, Failure> {
         check_name(&self.name)?;
-        let mut account = AccountTxn::begin(work, self.account)?;
-        if let Some(beside) = self.beside {
+        let mut account = AccountTxn::begin(buffer, self.account)?;
+        if let Some(options) = self.restored_folder {
             account.is_restoring = true;
-            self.mark_top(&mut account, beside)?;
+            self.mark_top_level_restored(&mut account, options)?;
         }
         let id = find_or_create(&mut account, &self.name, self.subscribes)?;
         account.finish();
@@ -120,25 +120,31 @@ impl GroupCommand for RestoreMailbox {
 }
 
 impl RestoreMailbox {
-    fn mark_top(&self, account: &mut AccountTxn<'_, '_, '_>, beside: RestoredFolderOptions) -> Result<(), Failure> {
+    fn mark_top_level_restored(
+        &self,
+        account: &mut AccountTxn<'_, '_, '_>,
+        options: RestoredFolderOptions,
+    ) -> Result<(), Failure> {
         let leaf = self.name.leaves().next().filter(|_| self.name.parent().is_some());
         let leaf = leaf.ok_or(Rejection::Malformed)?;
         let mut restored = Restored {
-            snapshot: beside.snapshot,
-            expires_ms: account.work.now_ms().saturating_add(beside.lifetime_ms),
-            is_visible: beside.is_visible,
+            snapshot: options.snapshot,
+            expires_ms: account.buffer.now_ms().saturating_add(options.lifetime_ms),
+            is_visible: options.is_visible,
         };
-        let top = match child(account.work, self.account, TOP, leaf)? {
+        let top = match child(account.buffer, self.account, TOP, leaf)? {
             None => account.create(TOP, leaf, None)?,
             Some(top) => {
-                let before = account
+                let previous = account
                     .mailbox(top)?
                     .restored
-                    .filter(|before| before.snapshot == beside.snapshot);
-                let before = before.ok_or(Rejection::MailboxExists)?;
-                account.work.delete(due(self.account, before.expires_ms, top));
-                restored.expires_ms = restored.expires_ms.max(before.expires_ms);
-                restored.is_visible |= before.is_visible;
+                    .filter(|previous| previous.snapshot == options.snapshot);
+                let previous = previous.ok_or(Rejection::MailboxExists)?;
+                account
+                    .buffer
+                    .delete(expiry_key(self.account, previous.expires_ms, top));
+                restored.expires_ms = restored.expires_ms.max(previous.expires_ms);
+                restored.is_visible |= previous.is_visible;
                 top
             }
         };
@@ -147,9 +153,9 @@ impl RestoreMailbox {
         (row.no_select, row.restored) = (true, Some(restored));
         account.row.restores.get_or_insert_default();
         account
-            .work
-            .put_bytes(due(self.account, restored.expires_ms, top), Vec::new());
-        if beside.is_visible {
+            .buffer
+            .put_bytes(expiry_key(self.account, restored.expires_ms, top), Vec::new());
+        if options.is_visible {
             for name in std::iter::successors(Some(self.name.clone()), MailboxName::parent) {
                 account.try_subscribe(name.as_str())?;
             }
@@ -158,7 +164,7 @@ impl RestoreMailbox {
     }
 }
 
-fn due(account: AccountId, due_ms: u64, top: MailboxId) -> Vec<u8> {
+fn expiry_key(account: AccountId, due_ms: u64, top: MailboxId) -> Vec<u8> {
     due_row(due_ms, &Due::Restored(account, top))
 }
 
@@ -169,24 +175,24 @@ impl GroupCommand for RestoreMessages {
         Level::BACKUP
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         if self.messages.len() > MESSAGES_PER_APPEND {
             return Err(Rejection::Limit(LimitKind::Messages).into());
         }
-        let mut account = AccountTxn::begin(work, self.account)?;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
         let restores = account.row.restores.get_or_insert_default();
         match restores.last_step.replace(self.step) {
             Some(last) if last == self.step => return Ok(()),
-            last if last == self.after => {}
+            last if last == self.previous_step => {}
             _ => return Err(Rejection::OtherRestore.into()),
         }
         account.is_restoring = true;
-        account.selectable(self.mailbox)?;
-        let before = account.row.usage();
+        account.selectable_mailbox(self.mailbox)?;
+        let usage_before = account.row.usage();
         for item in &self.messages {
-            let new = NewMailboxMessage {
+            let new_message = NewMailboxMessage {
                 flags: item.flags.system,
-                keywords: account.bits_in(self.mailbox, &item.flags.keywords)?,
+                keywords: account.keyword_bits_in(self.mailbox, &item.flags.keywords)?,
                 date: item.date,
                 email: item.email,
                 thread: item.thread,
@@ -194,14 +200,14 @@ impl GroupCommand for RestoreMessages {
                 // No UIDL is used twice (DESIGN M9).
                 pop3: None,
                 downgraded_size: item.downgraded_size,
-                body: adopt_body(account.work, &item.source)?,
+                body: adopt_body(account.buffer, &item.source)?,
             };
-            account.add(self.mailbox, new)?;
+            account.add(self.mailbox, new_message)?;
         }
-        let added = account.row.usage().minus(before);
-        account.count_restored(self.mailbox, |sum: Amount| sum.plus(added))?;
+        let added = account.row.usage().minus(usage_before);
+        account.update_restored_total(self.mailbox, |sum: Amount| sum.plus(added))?;
         let in_mailbox = account.mailbox(self.mailbox)?.messages.into();
-        check_counts(account.work.level(), account.row.messages, in_mailbox)?;
+        check_counts(account.buffer.level(), account.row.messages, in_mailbox)?;
         account.finish();
         Ok(())
     }
@@ -209,32 +215,32 @@ impl GroupCommand for RestoreMessages {
 
 /// Deletes one mailbox under an expired restored top-level mailbox, and leaves the others to the next sweep. Must never return a
 /// rejection, which would block all sweeps of the group.
-pub(super) fn expire(work: &mut WriteBuffer<'_, '_>, account: AccountId, top: MailboxId) -> Result<(), Failure> {
+pub(super) fn expire(buffer: &mut WriteBuffer<'_, '_>, account: AccountId, top: MailboxId) -> Result<(), Failure> {
     // An account that is being erased has no row.
-    let Some(row) = work.row("account row", &key::account(account))? else {
+    let Some(row) = buffer.row("account row", &key::account(account))? else {
         return Ok(());
     };
-    let all = all_mailboxes(work, account)?;
-    let is_expired = |restored: Restored| restored.expires_ms <= work.now_ms();
-    let Some(top_row) = all.get(&top).filter(|row| row.restored.is_some_and(is_expired)) else {
+    let mailboxes = all_mailboxes(buffer, account)?;
+    let is_expired = |restored: Restored| restored.expires_ms <= buffer.now_ms();
+    let Some(top_row) = mailboxes.get(&top).filter(|row| row.restored.is_some_and(is_expired)) else {
         return Ok(());
     };
     // The rows of deleted mailboxes are swept first: they are due earlier, or sort before this key.
-    work.put_bytes(due(account, work.now_ms(), top), Vec::new());
-    if !is_within_unswept_limit(work, account)? {
+    buffer.put_bytes(expiry_key(account, buffer.now_ms(), top), Vec::new());
+    if !is_within_unswept_limit(buffer, account)? {
         return Ok(());
     }
-    unsubscribe_all(AccountTxn::with_row(work, account, row), &top_row.leaf)?;
-    let mut lowest = top;
-    while let Some((_, below)) = work.rows(&key::children(account, lowest), 1)?.pop() {
-        lowest = codec::decode("name row", &below)?;
+    unsubscribe_all(AccountTxn::with_row(buffer, account, row), &top_row.leaf)?;
+    let mut deepest = top;
+    while let Some((_, child_row)) = buffer.rows(&key::children(account, deepest), 1)?.pop() {
+        deepest = codec::decode("name row", &child_row)?;
     }
-    delete_mailbox(work, account, lowest, DeletedMailFate::Discarded)
+    delete_mailbox(buffer, account, deepest, DeletedMailFate::Discarded)
 }
 
 fn unsubscribe_all(mut account: AccountTxn<'_, '_, '_>, top: &str) -> Result<(), Failure> {
     let range = replication::KeyRange::prefix(&key::subscription(account.account, top));
-    for (key, _) in account.work.rows(&range, SUBSCRIPTIONS_MAX)? {
+    for (key, _) in account.buffer.rows(&range, SUBSCRIPTIONS_MAX)? {
         let name = std::str::from_utf8(key::after_account(&key)).map_err(|_| missing("name of a subscription"))?;
         if name.split(mail_model::SEPARATOR).next() == Some(top) {
             account.unsubscribe(name);

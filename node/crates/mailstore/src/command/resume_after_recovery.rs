@@ -9,7 +9,7 @@ use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
 use crate::key;
-use crate::limits::NUMBERS_SKIPPED;
+use crate::limits::RECOVERY_COUNTER_SKIP;
 use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::AccountTxn;
 
@@ -20,8 +20,8 @@ pub struct ResumeAfterRecovery;
 impl GroupCommand for ResumeAfterRecovery {
     type Reply = ();
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
-        advance_counters(work, NUMBERS_SKIPPED, SkipVisibility::Now)
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        advance_counters(buffer, RECOVERY_COUNTER_SKIP, SkipVisibility::Now)
     }
 }
 
@@ -34,23 +34,23 @@ pub(super) enum SkipVisibility {
 
 /// Advances every counter of every account by `count`.
 pub(super) fn advance_counters(
-    work: &mut WriteBuffer<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     count: u32,
-    when: SkipVisibility,
+    visibility: SkipVisibility,
 ) -> Result<(), Failure> {
-    let accounts = work.rows(&key::accounts(), usize::MAX)?;
+    let accounts = buffer.rows(&key::accounts(), usize::MAX)?;
     let mut accounts = accounts.iter().filter_map(|(key, _)| key::account_of(key));
-    accounts.try_for_each(|account| advance_account_counters(work, account, count, when))
+    accounts.try_for_each(|account| advance_account_counters(buffer, account, count, visibility))
 }
 
 fn advance_account_counters(
-    work: &mut WriteBuffer<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     count: u32,
-    when: SkipVisibility,
+    visibility: SkipVisibility,
 ) -> Result<(), Failure> {
-    let mailboxes = work.rows(&key::mailboxes(account), usize::MAX)?;
-    let mut account = AccountTxn::begin(work, account)?;
+    let mailboxes = buffer.rows(&key::mailboxes(account), usize::MAX)?;
+    let mut account = AccountTxn::begin(buffer, account)?;
     let skipped = u64::from(count);
     account.modseq = ModSeq(account.modseq.0 + skipped);
     account.row.mailbox_id = MailboxId(account.row.mailbox_id.0 + skipped);
@@ -59,10 +59,10 @@ fn advance_account_counters(
         let modseq = account.modseq;
         let row = account.touch_messages(mailbox)?;
         // Beyond the highest UID the mailbox accepts no more messages, as usual.
-        let next = (row.next_uid() + skipped).min(u64::from(u32::MAX) + 1);
-        match when {
-            SkipVisibility::Now => (row.uid_next, row.uid_floor) = (next, None),
-            SkipVisibility::WithNextMessage => row.uid_floor = Some(next),
+        let next_uid = (row.next_uid() + skipped).min(u64::from(u32::MAX) + 1);
+        match visibility {
+            SkipVisibility::Now => (row.uid_next, row.uid_floor) = (next_uid, None),
+            SkipVisibility::WithNextMessage => row.uid_floor = Some(next_uid),
         }
         row.tombstone_floor = modseq;
     }

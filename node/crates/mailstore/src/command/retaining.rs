@@ -19,7 +19,7 @@ pub(super) type DeleteMailboxRetaining = Retaining<DeleteMailbox>;
 /// A command that deletes mail.
 pub(crate) trait DeleteCommand: GroupCommand {
     /// Applies the deletion. `fate` determines whether the mail is retained for undelete.
-    fn delete(&self, work: &mut WriteBuffer<'_, '_>, fate: DeletedMailFate) -> Result<Self::Reply, Failure>;
+    fn delete(&self, buffer: &mut WriteBuffer<'_, '_>, fate: DeletedMailFate) -> Result<Self::Reply, Failure>;
 }
 
 impl<C: DeleteCommand> GroupCommand for Retaining<C>
@@ -28,8 +28,8 @@ where
 {
     type Reply = C::Reply;
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<C::Reply, Failure> {
-        self.0.delete(work, DeletedMailFate::Retained)
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<C::Reply, Failure> {
+        self.0.delete(buffer, DeletedMailFate::Retained)
     }
 
     fn level(&self) -> Level {

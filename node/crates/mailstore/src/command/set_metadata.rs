@@ -38,21 +38,21 @@ impl GroupCommand for SetMetadata {
         Level::METADATA
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         self.check()?;
-        let mut account = AccountTxn::begin(work, self.account)?;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
         let mailbox = match &self.mailbox {
-            Some(name) => find(account.work, self.account, name)?,
+            Some(name) => find(account.buffer, self.account, name)?,
             None => TOP,
         };
         for (name, value) in &self.entries {
             account.set_entry(mailbox, name, value.as_ref())?;
         }
         let range = key::entries(self.account, Some(mailbox));
-        if account.work.rows(&range, ENTRIES_PER_MAILBOX + 1)?.len() > ENTRIES_PER_MAILBOX {
+        if account.buffer.rows(&range, ENTRIES_PER_MAILBOX + 1)?.len() > ENTRIES_PER_MAILBOX {
             return Err(Rejection::TooManyEntries.into());
         }
-        metadata_row(account.work, self.account)?.check()?;
+        metadata_row(account.buffer, self.account)?.check()?;
         if let Some(uses) = &self.uses {
             assign_uses(&mut account, uses, Some(mailbox), OtherUses::Clear)?;
         }
@@ -65,7 +65,7 @@ impl GroupCommand for SetMetadata {
 impl SetMetadata {
     /// Validates names and sizes, because decoding does not validate them.
     fn check(&self) -> Result<(), Rejection> {
-        let is_legal = |(name, value): (&EntryName, &Option<EntryValue>)| {
+        let is_valid_entry = |(name, value): (&EntryName, &Option<EntryValue>)| {
             EntryName::new(name.as_str().as_bytes()).is_ok_and(|checked| checked == *name)
                 && !name.is_scope()
                 && value
@@ -75,7 +75,7 @@ impl SetMetadata {
         if self.entries.len() > ENTRIES_PER_MAILBOX {
             return Err(Rejection::TooManyEntries);
         }
-        if !self.entries.iter().all(is_legal) || (self.uses.is_some() && self.mailbox.is_none()) {
+        if !self.entries.iter().all(is_valid_entry) || (self.uses.is_some() && self.mailbox.is_none()) {
             return Err(Rejection::Malformed);
         }
         Ok(())

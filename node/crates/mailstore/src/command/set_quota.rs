@@ -21,8 +21,8 @@ pub struct SetQuota {
 impl GroupCommand for SetQuota {
     type Reply = ();
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
-        let mut account = AccountTxn::begin(work, self.account)?;
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        let mut account = AccountTxn::begin(buffer, self.account)?;
         account.row.quota_bytes = self.quota_bytes;
         account.finish_quietly();
         Ok(())

@@ -9,8 +9,8 @@ use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
 use crate::limits::{
-    DELAY_TOLD_AFTER_MS, LAST_WORDS_BYTES_MAX, NOTICE_RETRY_MS, OUTBOUND_RETRY_MS_MAX, OUTBOUND_RETRY_MS_MIN,
-    OUTBOUND_ROWS_PER_COMMAND,
+    DELAY_NOTIFICATION_AGE_MS, DSN_RETRY_DELAY_MS, OUTBOUND_RETRY_MS_MAX, OUTBOUND_RETRY_MS_MIN,
+    OUTBOUND_ROWS_PER_COMMAND, REMOTE_REPLY_BYTES_MAX,
 };
 use crate::record::{ClaimPurpose, LocalCopy, OutboundRow, OutboundRowId, Progress, RemoteOutcome};
 use crate::rejection::Rejection;
@@ -30,7 +30,7 @@ pub struct SettleOutbound {
 pub struct Settlement {
     /// The row.
     #[n(0)]
-    pub name: OutboundRowId,
+    pub id: OutboundRowId,
     /// The entry that granted the claim.
     #[n(1)]
     pub claim: LogIndex,
@@ -84,12 +84,12 @@ impl GroupCommand for SettleOutbound {
     type Reply = ();
 
     fn level(&self) -> Level {
-        Level::MAIL_OUT
+        Level::OUTBOUND_MAIL
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         let fits = |RecipientResult { outcome, .. }: &RecipientResult| {
-            outcome.text.len() <= LAST_WORDS_BYTES_MAX
+            outcome.text.len() <= REMOTE_REPLY_BYTES_MAX
                 && outcome
                     .remote
                     .as_ref()
@@ -99,10 +99,10 @@ impl GroupCommand for SettleOutbound {
         if self.settlements.len() > OUTBOUND_ROWS_PER_COMMAND || !results.all(fits) {
             return Err(Rejection::Malformed.into());
         }
-        let now_ms = work.now_ms();
-        let mut queue = OutboundTxn::begin(work)?;
+        let now_ms = buffer.now_ms();
+        let mut queue = OutboundTxn::begin(buffer)?;
         for settlement in &self.settlements {
-            queue.change(settlement.name, |row| settlement.settle(row, now_ms))?;
+            queue.change(settlement.id, |row| settlement.settle(row, now_ms))?;
         }
         queue.finish().map(drop)
     }
@@ -110,8 +110,10 @@ impl GroupCommand for SettleOutbound {
 
 impl Settlement {
     fn settle(&self, row: &mut OutboundRow, now_ms: u64) {
-        for to in &mut row.recipients {
-            to.pending_dsn = to.pending_dsn.filter(|number| !self.completed_dsns.contains(number));
+        for recipient in &mut row.recipients {
+            recipient.pending_dsn = recipient
+                .pending_dsn
+                .filter(|number| !self.completed_dsns.contains(number));
         }
         let Some(claim) = row.claim.take_if(|claim| claim.entry == self.claim) else {
             let is_sent = |result: &&RecipientResult| matches!(result.verdict, Verdict::Sent { .. });
@@ -119,15 +121,17 @@ impl Settlement {
         };
         row.node = self.node;
         if row.has_pending_dsn() {
-            row.dsn_due_ms = now_ms.saturating_add(NOTICE_RETRY_MS);
+            row.dsn_due_ms = now_ms.saturating_add(DSN_RETRY_DELAY_MS);
         }
         if self.results.is_empty() {
-            row.attempt_ms = row.attempt_ms.max(now_ms.saturating_add(self.retry_delay_ms.into()));
+            row.next_attempt_ms = row
+                .next_attempt_ms
+                .max(now_ms.saturating_add(self.retry_delay_ms.into()));
             return;
         }
-        let is_last = claim.purpose == ClaimPurpose::LastAttempt && row.hold.is_none();
-        record_results(row, self.results.iter(), is_last, now_ms);
-        row.attempt_ms = now_ms.saturating_add(retry_delay_ms(row.attempts));
+        let is_last_attempt = claim.purpose == ClaimPurpose::LastAttempt && row.hold.is_none();
+        record_results(row, self.results.iter(), is_last_attempt, now_ms);
+        row.next_attempt_ms = now_ms.saturating_add(retry_delay_ms(row.attempts));
         row.attempts = row.attempts.saturating_add(1);
     }
 }
@@ -136,28 +140,28 @@ impl Settlement {
 fn record_results<'r>(
     row: &mut OutboundRow,
     results: impl Iterator<Item = &'r RecipientResult>,
-    is_last: bool,
+    is_last_attempt: bool,
     now_ms: u64,
 ) {
-    let (age_ms, dsn_number) = (now_ms.saturating_sub(row.since_ms), row.dsn_count);
+    let (age_ms, dsn_number) = (now_ms.saturating_sub(row.lifetime_start_ms), row.dsn_count);
     for result in results {
-        let to = row.recipients.get_mut(usize::from(result.recipient));
-        let Some(to) = to.filter(|to| to.progress.is_pending()) else {
+        let recipient = row.recipients.get_mut(usize::from(result.recipient));
+        let Some(recipient) = recipient.filter(|recipient| recipient.progress.is_pending()) else {
             continue;
         };
-        let wanted = to.dsn.effective_notify();
+        let notify = recipient.dsn.effective_notify();
         // The row must stay until a node has saved the message as undeliverable, even if the sender wants no bounce.
-        let owes_failure = wanted.failure || to.copy() == Some(LocalCopy::Missing);
+        let needs_failure_dsn = notify.failure || recipient.copy() == Some(LocalCopy::Missing);
         let (progress, needs_dsn) = match result.verdict {
-            Verdict::Sent { remote_sends_dsn } => (Progress::Sent, wanted.success && !remote_sends_dsn),
-            Verdict::Failed => (Progress::Refused, owes_failure),
-            Verdict::Deferred if is_last => (Progress::Expired, owes_failure),
-            Verdict::Deferred if age_ms >= DELAY_TOLD_AFTER_MS => (Progress::Delayed, wanted.delay),
-            Verdict::Deferred => (to.progress, false),
+            Verdict::Sent { remote_sends_dsn } => (Progress::Sent, notify.success && !remote_sends_dsn),
+            Verdict::Failed => (Progress::Refused, needs_failure_dsn),
+            Verdict::Deferred if is_last_attempt => (Progress::Expired, needs_failure_dsn),
+            Verdict::Deferred if age_ms >= DELAY_NOTIFICATION_AGE_MS => (Progress::Delayed, notify.delay),
+            Verdict::Deferred => (recipient.progress, false),
         };
-        to.last_outcome = Some(result.outcome.clone());
-        if progress != to.progress {
-            (to.progress, to.pending_dsn) = (progress, needs_dsn.then_some(dsn_number));
+        recipient.last_outcome = Some(result.outcome.clone());
+        if progress != recipient.progress {
+            (recipient.progress, recipient.pending_dsn) = (progress, needs_dsn.then_some(dsn_number));
             if needs_dsn {
                 (row.dsn_count, row.dsn_due_ms) = (dsn_number.saturating_add(1), now_ms);
             }

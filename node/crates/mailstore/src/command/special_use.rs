@@ -9,7 +9,7 @@ use minicbor::{Decode, Encode};
 use crate::command::{CreateMailbox, GroupCommand};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, WriteBuffer};
-use crate::state::{AccountTxn, INBOX, all_mailboxes, find, holders};
+use crate::state::{AccountTxn, INBOX, all_mailboxes, find, special_use_holders};
 
 /// Assigns a special use to an existing mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -19,7 +19,7 @@ pub struct AssignSpecialUse {
     pub account: AccountId,
     /// The use.
     #[n(1)]
-    pub special: SpecialUse,
+    pub special_use: SpecialUse,
     /// Its mailbox; `None` reverts to detection by mailbox name.
     #[n(2)]
     pub mailbox: Option<MailboxName>,
@@ -39,12 +39,15 @@ pub struct CreateWithUses {
 impl GroupCommand for AssignSpecialUse {
     type Reply = ();
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
-        let mut account = AccountTxn::begin(work, self.account)?;
-        let chosen = self.mailbox.as_ref().map(|name| find(account.work, self.account, name));
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        let mut account = AccountTxn::begin(buffer, self.account)?;
+        let chosen = self
+            .mailbox
+            .as_ref()
+            .map(|name| find(account.buffer, self.account, name));
         assign_uses(
             &mut account,
-            &BTreeSet::from([self.special]),
+            &BTreeSet::from([self.special_use]),
             chosen.transpose()?,
             OtherUses::Keep,
         )?;
@@ -60,9 +63,9 @@ impl GroupCommand for AssignSpecialUse {
 impl GroupCommand for CreateWithUses {
     type Reply = MailboxId;
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<MailboxId, Failure> {
-        let id = self.create.apply(work)?;
-        let mut account = AccountTxn::begin(work, self.create.account)?;
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<MailboxId, Failure> {
+        let id = self.create.apply(buffer)?;
+        let mut account = AccountTxn::begin(buffer, self.create.account)?;
         assign_uses(&mut account, &self.uses, Some(id), OtherUses::Keep)?;
         // Creating the mailbox already advanced the modseq; a command does so only once (DESIGN M3).
         account.finish_quietly();
@@ -88,31 +91,31 @@ pub(super) fn assign_uses(
     chosen: Option<MailboxId>,
     others: OtherUses,
 ) -> Result<(), Failure> {
-    let mut all = all_mailboxes(account.work, account.account)?;
-    for row in all.values_mut() {
-        let before = row.chosen_uses.take().unwrap_or_default();
-        let loses_others = Some(row.id) == chosen && others == OtherUses::Clear;
-        let after = if loses_others {
+    let mut mailboxes = all_mailboxes(account.buffer, account.account)?;
+    for row in mailboxes.values_mut() {
+        let old_uses = row.chosen_uses.take().unwrap_or_default();
+        let clears_other_uses = Some(row.id) == chosen && others == OtherUses::Clear;
+        let new_uses = if clears_other_uses {
             uses.clone()
         } else if Some(row.id) == chosen {
-            &before | uses
+            &old_uses | uses
         } else {
-            &before - uses
+            &old_uses - uses
         };
         let was_inherited = row
             .special_use
-            .take_if(|special| loses_others || uses.contains(special))
+            .take_if(|special| clears_other_uses || uses.contains(special))
             .is_some();
-        let is_changed = was_inherited || after != before;
-        row.chosen_uses = (!after.is_empty()).then_some(after);
+        let is_changed = was_inherited || new_uses != old_uses;
+        row.chosen_uses = (!new_uses.is_empty()).then_some(new_uses);
         if is_changed {
             account.touch(row.id)?.clone_from(row);
         }
     }
     let Some(id) = chosen else { return Ok(()) };
-    account.selectable(id)?;
+    account.selectable_mailbox(id)?;
     account.check_writable(id)?;
-    let holders = holders(&all);
+    let holders = special_use_holders(&mailboxes);
     for special in uses {
         // Mail clients empty Trash and Junk automatically.
         let empties_inbox = id == INBOX && matches!(special, SpecialUse::Trash | SpecialUse::Junk);
@@ -120,10 +123,10 @@ pub(super) fn assign_uses(
             return Err(Rejection::UnfitForUse.into());
         }
     }
-    let keeps_other = holders
+    let keeps_other_use = holders
         .iter()
         .any(|(special, holder)| *holder == id && !uses.contains(special));
-    if keeps_other && others == OtherUses::Clear {
+    if keeps_other_use && others == OtherUses::Clear {
         return Err(Rejection::UseByName.into());
     }
     Ok(())

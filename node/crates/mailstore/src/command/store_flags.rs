@@ -60,30 +60,34 @@ pub struct Stored {
 impl GroupCommand for StoreFlags {
     type Reply = Stored;
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Stored, Failure> {
-        let found = self.find(work)?;
-        self.apply_to(work, &found)
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Stored, Failure> {
+        let messages = self.find(buffer)?;
+        self.apply_to(buffer, &messages)
     }
 }
 
 impl StoreFlags {
     /// Returns those of the requested messages that exist.
-    pub(super) fn find(&self, work: &WriteBuffer<'_, '_>) -> Result<Vec<(Uid, HotRow)>, Failure> {
-        hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)
+    pub(super) fn find(&self, buffer: &WriteBuffer<'_, '_>) -> Result<Vec<(Uid, HotRow)>, Failure> {
+        hot_rows(buffer, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)
     }
 
-    pub(super) fn apply_to(&self, work: &mut WriteBuffer<'_, '_>, found: &[(Uid, HotRow)]) -> Result<Stored, Failure> {
-        let mut account = AccountTxn::begin(work, self.account)?;
-        account.selectable(self.mailbox)?;
+    pub(super) fn apply_to(
+        &self,
+        buffer: &mut WriteBuffer<'_, '_>,
+        messages: &[(Uid, HotRow)],
+    ) -> Result<Stored, Failure> {
+        let mut account = AccountTxn::begin(buffer, self.account)?;
+        account.selectable_mailbox(self.mailbox)?;
         let keywords = &self.flags.keywords;
-        let named = match self.mode {
-            StoreMode::Remove => registered_bits(account.work, self.account, self.mailbox, keywords)?,
-            _ if found.is_empty() => KeywordBits::default(),
-            _ => keyword_bits(account.work, self.account, self.mailbox, keywords)?,
+        let requested_keywords = match self.mode {
+            StoreMode::Remove => registered_bits(account.buffer, self.account, self.mailbox, keywords)?,
+            _ if messages.is_empty() => KeywordBits::default(),
+            _ => keyword_bits(account.buffer, self.account, self.mailbox, keywords)?,
         };
         let mut changed = Vec::new();
-        for (uid, hot) in found {
-            let (flags, keywords) = self.new_flags(hot, &named);
+        for (uid, hot) in messages {
+            let (flags, keywords) = self.new_flags(hot, &requested_keywords);
             if keywords.len() > KEYWORDS_PER_MESSAGE {
                 return Err(Rejection::Limit(LimitKind::KeywordsOfMessage).into());
             }
@@ -101,19 +105,19 @@ impl StoreFlags {
         })
     }
 
-    fn new_flags(&self, hot: &HotRow, named: &KeywordBits) -> (SystemFlags, KeywordBits) {
+    fn new_flags(&self, hot: &HotRow, requested_keywords: &KeywordBits) -> (SystemFlags, KeywordBits) {
         let mut keywords = hot.keywords.clone();
         let system = self.flags.system;
         match self.mode {
             StoreMode::Add => {
-                named.iter().for_each(|number| keywords.insert(number));
+                requested_keywords.iter().for_each(|number| keywords.insert(number));
                 (hot.flags | system, keywords)
             }
             StoreMode::Remove => {
-                named.iter().for_each(|number| keywords.remove(number));
+                requested_keywords.iter().for_each(|number| keywords.remove(number));
                 (hot.flags.without(system), keywords)
             }
-            StoreMode::Replace => (system, named.clone()),
+            StoreMode::Replace => (system, requested_keywords.clone()),
         }
     }
 }

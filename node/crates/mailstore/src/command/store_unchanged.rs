@@ -28,10 +28,10 @@ impl GroupCommand for StoreUnchanged {
         Level::SCREENING
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<UidSet, Failure> {
-        let found = self.store.find(work)?.into_iter();
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<UidSet, Failure> {
+        let found = self.store.find(buffer)?.into_iter();
         let (unchanged, modified): (Vec<_>, Vec<_>) = found.partition(|(_, hot)| hot.modseq <= self.since);
-        self.store.apply_to(work, &unchanged)?;
+        self.store.apply_to(buffer, &unchanged)?;
         Ok(modified.into_iter().map(|(uid, _)| uid).collect())
     }
 }

@@ -28,9 +28,9 @@ pub struct SetSubscription {
 impl GroupCommand for SetSubscription {
     type Reply = ();
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         check_name(&self.name)?;
-        let mut account = AccountTxn::begin(work, self.account)?;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
         if account.is_subscribed(self.name.as_str())? == self.subscribed {
             return Ok(());
         }

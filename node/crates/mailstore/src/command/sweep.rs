@@ -12,7 +12,7 @@ use crate::command::GroupCommand;
 use crate::command::restore::expire;
 use crate::id::UploadId;
 use crate::key;
-use crate::limits::{SWEEP_ROWS, UPLOAD_IDLE_MS};
+use crate::limits::{SWEEP_ROWS, UPLOAD_IDLE_TIMEOUT_MS};
 use crate::record::{Due, UploadRow};
 use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{
@@ -29,55 +29,55 @@ pub struct Sweep;
 pub struct Swept {
     /// The number of items handled.
     #[n(0)]
-    pub done: u32,
+    pub items_handled: u32,
     /// Whether more items may be due by now.
     #[n(1)]
-    pub more: bool,
+    pub has_more: bool,
 }
 
 impl GroupCommand for Sweep {
     type Reply = Swept;
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Swept, Failure> {
-        let due = work.rows(&key::due_by(work.now_ms()), SWEEP_ROWS)?;
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Swept, Failure> {
+        let due = buffer.rows(&key::due_by(buffer.now_ms()), SWEEP_ROWS)?;
         let mut done = 0;
         let mut more = due.len() == SWEEP_ROWS;
-        let is_bounded = work.level() >= Level::BOUNDED_DELETION_RECORDS;
+        let is_bounded = buffer.level() >= Level::BOUNDED_DELETION_RECORDS;
         let mut bodies_released = BTreeMap::new();
         for (key, value) in due {
-            let what: Due = codec::decode("due row", key::due_of(&key))?;
+            let item: Due = codec::decode("due row", key::due_of(&key))?;
             done += 1;
-            if let Due::DeletedMailbox(account, mailbox) = what {
+            if let Due::DeletedMailbox(account, mailbox) = item {
                 // One mailbox removes up to a thousand rows, which is enough for one entry.
-                if !sweep_mailbox(work, account, mailbox, key, &value)? || is_bounded {
+                if !sweep_mailbox(buffer, account, mailbox, key, &value)? || is_bounded {
                     more = true;
                     break;
                 }
                 continue;
             }
-            work.delete(key);
-            match what {
+            buffer.delete(key);
+            match item {
                 Due::RetainedBody(account, mailbox, uid) => {
-                    let bytes = release_retained_body(work, account, mailbox, uid)?;
-                    credit_retention(work, account, bytes)?;
+                    let bytes = release_retained_body(buffer, account, mailbox, uid)?;
+                    credit_retention(buffer, account, bytes)?;
                     *bodies_released.entry(account).or_default() += 1;
                 }
-                Due::Tombstone(account, mailbox, uid) => drop_tombstone(work, account, mailbox, uid)?,
-                Due::Upload(upload) => sweep_upload(work, upload)?,
-                Due::Delivery(account, delivery) => work.delete(key::delivery(account, delivery)),
-                Due::OutboundDedup(delivery) => work.delete(key::outbound_dedup(delivery)),
-                Due::Allowance(originator) => reset_allowance(work, &originator)?,
-                Due::StoredSender(token) => work.delete(key::stored_sender(token)),
+                Due::Tombstone(account, mailbox, uid) => drop_tombstone(buffer, account, mailbox, uid)?,
+                Due::Upload(upload) => sweep_upload(buffer, upload)?,
+                Due::Delivery(account, delivery) => buffer.delete(key::delivery(account, delivery)),
+                Due::OutboundDedup(delivery) => buffer.delete(key::outbound_dedup(delivery)),
+                Due::Allowance(originator) => reset_allowance(buffer, &originator)?,
+                Due::StoredSender(token) => buffer.delete(key::stored_sender(token)),
                 Due::DeletedMailbox(..) => {}
                 Due::Restored(account, top) => {
-                    expire(work, account, top)?;
+                    expire(buffer, account, top)?;
                     more = true;
                     break;
                 }
                 Due::DeletedSurplus(account) => {
                     // An account that is being erased has no row.
-                    if let Some(row) = work.row("account row", &key::account(account))? {
-                        trim_deleted(work, account, &row, SWEEP_ROWS)?;
+                    if let Some(row) = buffer.row("account row", &key::account(account))? {
+                        trim_deleted(buffer, account, &row, SWEEP_ROWS)?;
                     }
                     more = true;
                     break;
@@ -85,18 +85,24 @@ impl GroupCommand for Sweep {
             }
         }
         if is_bounded {
-            trim_tombstones(work, bodies_released)?;
+            trim_tombstones(buffer, bodies_released)?;
         }
-        Ok(Swept { done, more })
+        Ok(Swept {
+            items_handled: done,
+            has_more: more,
+        })
     }
 }
 
 /// Removes up to two old tombstones for each tombstone that lost its body, so that an account also converges to a lowered limit.
-fn trim_tombstones(work: &mut WriteBuffer<'_, '_>, bodies_released: BTreeMap<AccountId, usize>) -> Result<(), Failure> {
+fn trim_tombstones(
+    buffer: &mut WriteBuffer<'_, '_>,
+    bodies_released: BTreeMap<AccountId, usize>,
+) -> Result<(), Failure> {
     for (account, count) in bodies_released {
         // An account that is being erased has no row.
-        if let Some(row) = work.row("account row", &key::account(account))? {
-            let mut account = AccountTxn::with_row(work, account, row);
+        if let Some(row) = buffer.row("account row", &key::account(account))? {
+            let mut account = AccountTxn::with_row(buffer, account, row);
             account.trim_tombstones(2 * count)?;
             account.finish_quietly();
         }
@@ -105,17 +111,17 @@ fn trim_tombstones(work: &mut WriteBuffer<'_, '_>, bodies_released: BTreeMap<Acc
 }
 
 /// Aborts an idle upload, or schedules the next check.
-fn sweep_upload(work: &mut WriteBuffer<'_, '_>, upload: UploadId) -> Result<(), Failure> {
+fn sweep_upload(buffer: &mut WriteBuffer<'_, '_>, upload: UploadId) -> Result<(), Failure> {
     let key = key::upload(upload);
-    let Some(mut row) = work.row::<UploadRow>("upload row", &key)? else {
+    let Some(mut row) = buffer.row::<UploadRow>("upload row", &key)? else {
         return Ok(());
     };
-    let idle_at = row.active_ms.saturating_add(UPLOAD_IDLE_MS);
-    if idle_at <= work.now_ms() {
-        return discard_upload(work, upload);
+    let idle_at = row.active_ms.saturating_add(UPLOAD_IDLE_TIMEOUT_MS);
+    if idle_at <= buffer.now_ms() {
+        return discard_upload(buffer, upload);
     }
     row.due_ms = idle_at;
-    work.put(key, &row);
-    work.put_bytes(due_row(idle_at, &Due::Upload(upload)), Vec::new());
+    buffer.put(key, &row);
+    buffer.put_bytes(due_row(idle_at, &Due::Upload(upload)), Vec::new());
     Ok(())
 }

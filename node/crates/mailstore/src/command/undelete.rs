@@ -25,7 +25,7 @@ pub struct Undelete {
     pub account: AccountId,
     /// At most [`MESSAGES_PER_COMMAND`]. They get new UIDs in this order.
     #[n(1)]
-    pub names: Vec<DeletedItemId>,
+    pub ids: Vec<DeletedItemId>,
     /// The target mailbox. If it is missing, it is created and subscribed, with its parents.
     #[n(2)]
     pub to: MailboxName,
@@ -33,13 +33,13 @@ pub struct Undelete {
 
 /// Purges deleted messages and replies with their count and size.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct ForgetDeleted {
+pub struct PurgeMessages {
     /// The account.
     #[n(0)]
     pub account: AccountId,
     /// At most [`MESSAGES_PER_COMMAND`]. A deleted mailbox is purged only if it has no message left.
     #[n(1)]
-    pub names: Vec<DeletedItemId>,
+    pub ids: Vec<DeletedItemId>,
 }
 
 impl GroupCommand for Undelete {
@@ -49,73 +49,77 @@ impl GroupCommand for Undelete {
         Level::UNDELETE
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Amount, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Amount, Failure> {
         check_name(&self.to)?;
-        let mut deletions = open(work, self.account, &self.names)?;
+        let mut deletions = open_deletions(buffer, self.account, &self.ids)?;
         let mut recovered = Amount::default();
         if deletions.is_empty() {
             return Ok(recovered);
         }
-        let mut account = AccountTxn::begin(work, self.account)?;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
         let to = find_or_create(&mut account, &self.to, true)?;
-        for name in &self.names {
-            if let Some((deletion, uid)) = deletions.get_mut(&name.deletion).zip(name.uid)
-                && let Some((hot, cold)) = deletion.message(account.work, uid)?
+        for id in &self.ids {
+            if let Some((deletion, uid)) = deletions.get_mut(&id.deletion).zip(id.uid)
+                && let Some((hot, cold)) = deletion.message(account.buffer, uid)?
             {
                 account.recover_message(to, &hot, cold, &deletion.keywords(&hot))?;
-                deletion.remove(account.work, uid, &hot);
-                release(account.work, hot.body)?;
+                deletion.remove(account.buffer, uid, &hot);
+                release(account.buffer, hot.body)?;
                 recovered = recovered.plus(Amount::of(&hot));
             }
         }
         let in_mailbox = account.mailbox(to)?.messages.into();
-        check_counts(account.work.level(), account.row.messages, in_mailbox)?;
+        check_counts(account.buffer.level(), account.row.messages, in_mailbox)?;
         account.finish();
-        deletions.into_values().try_for_each(|deletion| deletion.close(work))?;
+        deletions
+            .into_values()
+            .try_for_each(|deletion| deletion.close(buffer))?;
         Ok(recovered)
     }
 }
 
-impl GroupCommand for ForgetDeleted {
+impl GroupCommand for PurgeMessages {
     type Reply = Amount;
 
     fn level(&self) -> Level {
         Level::UNDELETE
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Amount, Failure> {
-        let mut deletions = open(work, self.account, &self.names)?;
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Amount, Failure> {
+        let mut deletions = open_deletions(buffer, self.account, &self.ids)?;
         let mut purged = Amount::default();
-        for name in &self.names {
-            if let Some((deletion, uid)) = deletions.get_mut(&name.deletion).zip(name.uid)
-                && let Some((hot, _)) = deletion.message(work, uid)?
+        for id in &self.ids {
+            if let Some((deletion, uid)) = deletions.get_mut(&id.deletion).zip(id.uid)
+                && let Some((hot, _)) = deletion.message(buffer, uid)?
             {
-                deletion.remove(work, uid, &hot);
-                release(work, hot.body)?;
+                deletion.remove(buffer, uid, &hot);
+                release(buffer, hot.body)?;
                 purged = purged.plus(Amount::of(&hot));
             }
         }
-        deletions.into_values().try_for_each(|deletion| deletion.close(work))?;
+        deletions
+            .into_values()
+            .try_for_each(|deletion| deletion.close(buffer))?;
         Ok(purged)
     }
 }
 
 /// Opens those of the named deletions that are still retained.
-fn open(
-    work: &WriteBuffer<'_, '_>,
+fn open_deletions(
+    buffer: &WriteBuffer<'_, '_>,
     account: AccountId,
-    names: &[DeletedItemId],
+    ids: &[DeletedItemId],
 ) -> Result<BTreeMap<ModSeq, Deletion>, Failure> {
-    if names.len() > MESSAGES_PER_COMMAND {
+    if ids.len() > MESSAGES_PER_COMMAND {
         return Err(Rejection::Limit(LimitKind::Messages).into());
     }
-    account_row(work, account)?;
+    account_row(buffer, account)?;
     let mut deletions = BTreeMap::new();
-    for name in names {
-        if !deletions.contains_key(&name.deletion)
-            && let Some(deletion) = Deletion::open(work, account, name.deletion)?
+    for id in ids {
+        if !deletions.contains_key(&id.deletion)
+            && let Some(deletion) = Deletion::open(buffer, account, id.deletion)?
         {
-            deletions.insert(name.deletion, deletion);
+            deletions.insert(id.deletion, deletion);
         }
     }
     Ok(deletions)

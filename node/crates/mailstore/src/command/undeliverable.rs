@@ -19,7 +19,7 @@ use crate::state::{
 pub struct RecipientSelection {
     /// The row or the message.
     #[n(0)]
-    pub name: OutboundRowId,
+    pub id: OutboundRowId,
     /// Their indexes in the outbound row; at most [`OUTBOUND_ROW_RECIPIENTS_MAX`].
     #[n(1)]
     pub indexes: Vec<u16>,
@@ -43,41 +43,41 @@ impl GroupCommand for RetainUndeliverable {
         Level::FORWARDING
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
         let failed = &self.0;
         if !failed.is_valid() {
             return Err(Rejection::Malformed.into());
         }
-        let Some(lost) = undeliverable_of(work, failed)? else {
+        let Some(undeliverable) = undeliverable_of(buffer, failed)? else {
             return Ok(false);
         };
-        let mut queue = OutboundTxn::begin(work)?;
-        queue.change(failed.name, |row| {
-            let is_lost = |place: &u16| lost.recipients.iter().any(|to| to.index == *place);
-            for (_, to) in (0..).zip(&mut row.recipients).filter(|(place, _)| is_lost(place)) {
+        let mut queue = OutboundTxn::begin(buffer)?;
+        queue.change(failed.id, |row| {
+            let is_lost = |index: &u16| undeliverable.recipients.iter().any(|to| to.index == *index);
+            for (_, to) in (0..).zip(&mut row.recipients).filter(|(index, _)| is_lost(index)) {
                 to.forwarded
                     .iter_mut()
                     .for_each(|forwarded| forwarded.copy = LocalCopy::Kept);
             }
         })?;
         queue.finish()?;
-        match lost.envelope.originator {
-            Originator::Cluster => retain_bounced(work, failed.name),
-            _ => retain_undeliverable(work, lost).map(|()| true),
+        match undeliverable.envelope.originator {
+            Originator::Cluster => retain_bounced(buffer, failed.id),
+            _ => retain_undeliverable(buffer, undeliverable).map(|()| true),
         }
     }
 }
 
 /// Retains the original message of a bounce, if the bounce holds its last copy. Only the first call for a bounce has an effect.
-pub(super) fn retain_bounced(work: &mut WriteBuffer<'_, '_>, bounce: OutboundRowId) -> Result<bool, Failure> {
-    let mut message = outbound_message(work, bounce)?;
+pub(super) fn retain_bounced(buffer: &mut WriteBuffer<'_, '_>, bounce: OutboundRowId) -> Result<bool, Failure> {
+    let mut message = outbound_message(buffer, bounce)?;
     let Some(bounced) = message.bounced.take() else {
         return Ok(false);
     };
-    work.put(key::outbound_message(bounce), &message);
+    buffer.put(key::outbound_message(bounce), &message);
     let body = bounced.body;
-    retain_undeliverable(work, *bounced)?;
-    release(work, body).map(|_| true)
+    retain_undeliverable(buffer, *bounced)?;
+    release(buffer, body).map(|_| true)
 }
 
 /// Removes undeliverable mail.
@@ -99,13 +99,13 @@ impl GroupCommand for RemoveUndeliverable {
         Level::FORWARDING
     }
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Vec<bool>, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Vec<bool>, Failure> {
         if self.messages.len() > OUTBOUND_ROWS_PER_COMMAND || !self.messages.iter().all(RecipientSelection::is_valid) {
             return Err(Rejection::Malformed.into());
         }
         let remove = |message: &RecipientSelection| {
-            let is_due = work.now_ms().saturating_sub(message.name.queued_ms) >= self.retention_ms;
-            Ok(is_due && remove_undeliverable(work, message)?)
+            let is_due = buffer.now_ms().saturating_sub(message.id.queued_ms) >= self.retention_ms;
+            Ok(is_due && remove_undeliverable(buffer, message)?)
         };
         self.messages.iter().map(remove).collect()
     }

@@ -6,7 +6,7 @@ use minicbor::{Decode, Encode};
 use crate::command::GroupCommand;
 use crate::id::UploadId;
 use crate::key;
-use crate::limits::{PIECES_MAX, UPLOAD_IDLE_MS};
+use crate::limits::{PIECES_MAX, UPLOAD_IDLE_TIMEOUT_MS};
 use crate::record::{Due, Piece, UploadPieceRow, UploadRow};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, WriteBuffer};
@@ -20,45 +20,45 @@ pub struct UploadPiece {
     pub upload: UploadId,
     /// The piece's index, from 0.
     #[n(1)]
-    pub number: u32,
+    pub index: u32,
     /// Uncompressed length of the piece in bytes.
     #[n(2)]
     pub plain_len: u32,
     /// Its checksum, which depends on its position.
     #[cbor(n(3), with = "minicbor::bytes")]
-    pub value: [u8; 32],
+    pub checksum: [u8; 32],
 }
 
 impl GroupCommand for UploadPiece {
     type Reply = ();
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
-        if self.number as usize >= PIECES_MAX {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        if self.index as usize >= PIECES_MAX {
             return Err(Rejection::Limit(LimitKind::Size).into());
         }
-        let piece_key = key::upload_piece(self.upload, self.number);
-        if work.bytes(&piece_key)?.is_some() {
+        let piece_key = key::upload_piece(self.upload, self.index);
+        if buffer.bytes(&piece_key)?.is_some() {
             return Err(Rejection::Malformed.into());
         }
-        let blob = work.adopt_blob().ok_or(Rejection::Malformed)?;
+        let blob = buffer.adopt_blob().ok_or(Rejection::Malformed)?;
         let upload_key = key::upload(self.upload);
-        let existing: Option<UploadRow> = work.row("upload row", &upload_key)?;
+        let existing: Option<UploadRow> = buffer.row("upload row", &upload_key)?;
         let mut row = existing.unwrap_or_default();
-        row.active_ms = work.now_ms();
+        row.active_ms = buffer.now_ms();
         row.pieces += 1;
         row.bytes += u64::from(self.plain_len);
         if existing.is_none() {
-            row.due_ms = row.active_ms.saturating_add(UPLOAD_IDLE_MS);
-            work.put_bytes(due_row(row.due_ms, &Due::Upload(self.upload)), Vec::new());
+            row.due_ms = row.active_ms.saturating_add(UPLOAD_IDLE_TIMEOUT_MS);
+            buffer.put_bytes(due_row(row.due_ms, &Due::Upload(self.upload)), Vec::new());
         }
-        work.put(upload_key, &row);
+        buffer.put(upload_key, &row);
         let piece = Piece {
             blob,
             plain_len: self.plain_len,
-            value: self.value,
+            checksum: self.checksum,
         };
-        work.put(piece_key, &UploadPieceRow { piece });
-        work.put_bytes(key::piece(blob), Vec::new());
+        buffer.put(piece_key, &UploadPieceRow { piece });
+        buffer.put_bytes(key::piece(blob), Vec::new());
         Ok(())
     }
 }
@@ -74,7 +74,7 @@ pub struct AbortUpload {
 impl GroupCommand for AbortUpload {
     type Reply = ();
 
-    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
-        discard_upload(work, self.upload)
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        discard_upload(buffer, self.upload)
     }
 }

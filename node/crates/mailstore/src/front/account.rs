@@ -14,7 +14,7 @@ use crate::command::{
     AssignSpecialUse, Copied, CreateMailbox, CreateWithUses, EnsureAccount, Expunge, GroupCommand, MoveMessages,
     SetQuota, SetSubscription, StoreFlags, StoreMode, Stored,
 };
-use crate::limits::{COMMAND_WITHIN, DETAILS_PER_QUERY, MESSAGES_PER_COMMAND, READ_WITHIN};
+use crate::limits::{COMMAND_TIMEOUT, DETAILS_PER_QUERY, MESSAGES_PER_COMMAND, READ_TIMEOUT};
 use crate::query::{
     CheckAccount, CheckReport, DetailRows, Details, GetAccount, GetDetails, GetHotPage, GetListing, GetMailbox,
     GroupQuery, HotPage, ListMailboxes, Listing, MailboxList, MailboxRef, Quota, Selected, Summary,
@@ -53,7 +53,7 @@ impl Account {
 
     /// Whether its group is known to have reached [`Level::ACCOUNT_RULES`].
     #[must_use]
-    pub fn has_account_rules(&self) -> bool {
+    pub fn supports_account_rules(&self) -> bool {
         self.store.client().level(self.group()) >= Level::ACCOUNT_RULES
     }
 
@@ -71,14 +71,14 @@ impl Account {
     }
 
     pub(super) async fn run<C: GroupCommand>(&self, command: C, blob: Option<Bytes>) -> Result<C::Reply, StoreError> {
-        let (reply, token) = self.store.run(self.group(), command, blob, COMMAND_WITHIN).await?;
+        let (reply, token) = self.store.run(self.group(), command, blob, COMMAND_TIMEOUT).await?;
         self.observe_token(token);
         Ok(reply)
     }
 
     pub(super) async fn query<Q: GroupQuery>(&self, freshness: Freshness, query: Q) -> Result<Q::Reply, StoreError> {
         if freshness == Freshness::Latest {
-            let latest = self.store.client().read_index(self.group(), READ_WITHIN).await?;
+            let latest = self.store.client().read_index(self.group(), READ_TIMEOUT).await?;
             self.observe_token(latest);
         }
         let (reply, token) = self.store.query(self.group(), self.shared.token(), query).await?;
@@ -180,7 +180,7 @@ impl Account {
         self.run(
             AssignSpecialUse {
                 account,
-                special,
+                special_use: special,
                 mailbox,
             },
             None,
@@ -236,13 +236,13 @@ impl Account {
     /// # Errors
     /// See [`StoreError`].
     pub async fn expunge(&self, mailbox: MailboxId, uids: &[Uid]) -> Result<UidSet, StoreError> {
-        let mut gone = Vec::new();
+        let mut expunged_ranges = Vec::new();
         for uids in uids.chunks(MESSAGES_PER_COMMAND) {
             let (account, uids) = (self.id(), uids.iter().copied().collect());
             let expunged = self.run_deleting(Expunge { account, mailbox, uids }).await?;
-            gone.extend(expunged.uids.ranges().iter().map(|range| (range.first, range.last)));
+            expunged_ranges.extend(expunged.uids.ranges().iter().map(|range| (range.first, range.last)));
         }
-        Ok(UidSet::of_ranges(gone))
+        Ok(UidSet::from_ranges(expunged_ranges))
     }
 
     /// MOVE, in chunks as in [`Account::store_flags`]. After an error the earlier chunks remain moved.
@@ -313,19 +313,19 @@ impl Account {
         uids: &[Uid],
         structure: bool,
         brief: bool,
-        read: fn(&DetailRows) -> Result<T, CodecError>,
+        decode_row: fn(&DetailRows) -> Result<T, CodecError>,
     ) -> Result<(Vec<T>, bool), StoreError> {
         let query = GetDetails {
             account: self.id(),
             mailbox,
             uids: uids.iter().copied().take(DETAILS_PER_QUERY).collect(),
             structure,
-            brief,
+            summary_only: brief,
         };
         let page = self.query(Freshness::Seen, query).await?;
-        let more = uids.len() > DETAILS_PER_QUERY || page.contains(&None);
-        let found = page.iter().flatten().map(read);
-        Ok((found.collect::<Result<_, _>>()?, more))
+        let has_more = uids.len() > DETAILS_PER_QUERY || page.contains(&None);
+        let found = page.iter().flatten().map(decode_row);
+        Ok((found.collect::<Result<_, _>>()?, has_more))
     }
 
     /// Flags, dates and sizes of the messages with UIDs from `from` to `to`, as one page; [`HotPage::next`] says where

@@ -51,7 +51,7 @@ pub struct PendingAppend {
     entry_bytes: usize,
     uploads: JoinSet<(usize, Result<(), StoreError>)>,
     /// Bytes held by `uploads`.
-    in_flight: usize,
+    bytes_in_flight: usize,
 }
 
 impl Account {
@@ -64,7 +64,7 @@ impl Account {
             messages: Vec::new(),
             entry_bytes: 0,
             uploads: JoinSet::new(),
-            in_flight: 0,
+            bytes_in_flight: 0,
         }
     }
 
@@ -85,7 +85,11 @@ impl PendingAppend {
     /// The limit that would be exceeded; otherwise see [`StoreError`].
     pub async fn check_capacity(&self, mut quota: Quota, in_mailbox: u32, more: Amount) -> Result<(), StoreError> {
         let (account, mailbox) = (self.account.id(), self.mailbox);
-        let query = FitsSentAllowance { account, mailbox, more };
+        let query = FitsSentAllowance {
+            account,
+            mailbox,
+            additional: more,
+        };
         if quota.check_append(in_mailbox, more) == Err(Rejection::OverQuota)
             && self.account.store().client().level(self.account.group()) >= Level::BOUNDED_DELETION_RECORDS
             && self.account.query(Freshness::Seen, query).await?
@@ -129,12 +133,12 @@ impl PendingAppend {
         bytes: usize,
         upload: BoxFuture<'static, Result<(), StoreError>>,
     ) -> Result<(), StoreError> {
-        while self.in_flight + bytes > APPEND_BYTES_IN_FLIGHT || self.uploads.len() >= APPENDS_IN_FLIGHT {
+        while self.bytes_in_flight + bytes > APPEND_BYTES_IN_FLIGHT || self.uploads.len() >= APPENDS_IN_FLIGHT {
             if !self.wait_for_upload().await? {
                 break;
             }
         }
-        self.in_flight += bytes;
+        self.bytes_in_flight += bytes;
         self.uploads.spawn(async move { (bytes, upload.await) });
         Ok(())
     }
@@ -146,7 +150,7 @@ impl PendingAppend {
         };
         let (bytes, outcome) =
             joined.map_err(|error| StoreError::Inconsistent(format!("upload task ended: {error}")))?;
-        self.in_flight -= bytes;
+        self.bytes_in_flight -= bytes;
         outcome.map(|()| true).map_err(StoreError::into_upload_error)
     }
 
@@ -254,16 +258,16 @@ mod tests {
     use crate::codec;
     use crate::command::AnyCommand;
     use crate::limits::{KEYWORDS_PER_MESSAGE, THREAD_KEYS_MAX, UIDL_BYTES_MAX};
-    use crate::testing::{ANN, Cluster, DATE, ONE, flags, keyword, name, noise};
+    use crate::testing::{ANN, Cluster, DATE, ONE, flags, incompressible_bytes, keyword, name};
 
     /// A message with the largest possible metadata, apart from its structure.
     fn message_with_max_metadata(body: Body) -> NewMessage {
-        let long = |at: usize| keyword(&format!("{at:0width$}", width = KEYWORD_BYTES_MAX));
-        let mut all = flags(SystemFlags::SEEN | SystemFlags::DRAFT, &[]);
-        all.keywords = (0..KEYWORDS_PER_MESSAGE).map(long).collect();
+        let long_keyword = |at: usize| keyword(&format!("{at:0width$}", width = KEYWORD_BYTES_MAX));
+        let mut all_flags = flags(SystemFlags::SEEN | SystemFlags::DRAFT, &[]);
+        all_flags.keywords = (0..KEYWORDS_PER_MESSAGE).map(long_keyword).collect();
         NewMessage {
             body,
-            flags: all,
+            flags: all_flags,
             date: DATE,
             pop3: Some(Pop3Identity {
                 uidl: "u".repeat(UIDL_BYTES_MAX),
@@ -287,16 +291,16 @@ mod tests {
         let (cluster, ann) = Cluster::with_account(ANN).await;
         let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await;
         let mut appending = ann.begin_append(inbox.unwrap().info.id);
-        let mut taken = 0;
+        let mut accepted_count = 0;
         let error = loop {
             let message = message_with_max_metadata(cluster.body(&[ONE], &message_with_references(500)).await);
             match appending.push(message).await {
-                Ok(()) => taken += 1,
+                Ok(()) => accepted_count += 1,
                 Err(error) => break error,
             }
         };
         assert_eq!(error.rejection(), Some(Rejection::Limit(LimitKind::Messages)));
-        assert!(taken > 5, "{taken}");
+        assert!(accepted_count > 5, "{accepted_count}");
         appending.messages.pop();
         let (command, _) = appending.command().unwrap();
         let sealed = codec::encode(&AnyCommand::from(command)).len();
@@ -329,24 +333,24 @@ mod tests {
         let (cluster, ann) = Cluster::with_account(ANN).await;
         let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await;
         let inbox = inbox.unwrap().info.id;
-        for (len, most) in [(200_000, 3), (10, APPENDS_IN_FLIGHT)] {
+        for (len, max_uploads) in [(200_000, 3), (10, APPENDS_IN_FLIGHT)] {
             let mut appending = ann.begin_append(inbox);
-            let mut seen = 0;
+            let mut peak_uploads = 0;
             for _ in 0..2 * APPENDS_IN_FLIGHT {
                 let message = NewMessage {
-                    body: cluster.body(&[ONE], &noise(len)).await,
+                    body: cluster.body(&[ONE], &incompressible_bytes(len)).await,
                     flags: flags(SystemFlags::NONE, &[]),
                     date: DATE,
                     pop3: None,
                 };
                 appending.push(message).await.unwrap();
-                assert!(appending.in_flight <= APPEND_BYTES_IN_FLIGHT);
+                assert!(appending.bytes_in_flight <= APPEND_BYTES_IN_FLIGHT);
                 assert!(appending.uploads.len() <= APPENDS_IN_FLIGHT);
-                seen = seen.max(appending.uploads.len());
+                peak_uploads = peak_uploads.max(appending.uploads.len());
             }
-            assert_eq!(seen, most);
+            assert_eq!(peak_uploads, max_uploads);
             appending.wait_for_all_uploads().await.unwrap();
-            assert_eq!(appending.in_flight, 0);
+            assert_eq!(appending.bytes_in_flight, 0);
             appending.abort().await;
         }
         cluster.check(ONE, &[ANN]);

@@ -19,7 +19,7 @@ use replication::piece::{PiecePosition, PieceSummary};
 
 use super::analysis::MessageAnalyzer;
 use super::{Account, Freshness, Mailstore, StoreError};
-use crate::limits::{PIECES_READ_AHEAD, READ_WITHIN};
+use crate::limits::{PIECES_READ_AHEAD, READ_TIMEOUT};
 use crate::query::{Details, GetBody, Summary};
 use crate::record::{BodyRow, Piece};
 use crate::rejection::Rejection;
@@ -48,7 +48,7 @@ impl Account {
     /// See [`StoreError`].
     pub async fn read_checked(&self, details: &Details, range: Range<u64>) -> Result<BodyReader, StoreError> {
         let mut reader = self.read(details, range.clone());
-        let (left, prefix) = (reader.remaining, reader.prefix.take());
+        let (total_len, prefix) = (reader.remaining, reader.prefix.take());
         let mut buffered = Vec::new();
         while let Some(piece) = reader.next().await? {
             if buffered.len() <= PIECES_READ_AHEAD {
@@ -56,15 +56,16 @@ impl Account {
             }
         }
         let buffered_bytes: u64 = prefix.iter().chain(&buffered).map(|bytes| bytes.len() as u64).sum();
-        let rest = (buffered_bytes < left).then(|| self.read(details, range.start + buffered_bytes..range.end).pieces);
+        let unbuffered_pieces =
+            (buffered_bytes < total_len).then(|| self.read(details, range.start + buffered_bytes..range.end).pieces);
         let pieces = stream::iter(buffered)
             .map(Ok)
-            .chain(stream::iter(rest).flatten())
+            .chain(stream::iter(unbuffered_pieces).flatten())
             .boxed();
         Ok(BodyReader {
             prefix,
             pieces,
-            remaining: left,
+            remaining: total_len,
         })
     }
 
@@ -77,16 +78,16 @@ impl Account {
         });
         let pieces: Vec<Option<Piece>> = pieces.collect();
         let blob_ids = pieces.iter().flatten().map(|piece| piece.blob).collect();
-        let mut read = self
+        let mut blobs = self
             .store()
             .client()
             .read_blobs(self.group(), blob_ids)
             .await
             .into_iter();
-        let whole = pieces
+        let verified_bodies = pieces
             .into_iter()
-            .map(|piece| verify_piece(&piece?, PiecePosition::Whole, read.next()??));
-        whole.collect()
+            .map(|piece| verify_piece(&piece?, PiecePosition::Whole, blobs.next()??));
+        verified_bodies.collect()
     }
 
     /// Returns the structure of a message as an encoded [`mail_message::StructureRow`]. Parses the message again if the structure
@@ -117,11 +118,11 @@ impl Account {
         let mut reader = self
             .store()
             .read_body(self.group(), Bytes::new(), &body, None, 0..u64::MAX);
-        let mut analysis = MessageAnalyzer::with_reader(parser);
+        let mut analyzer = MessageAnalyzer::with_reader(parser);
         while let Some(bytes) = reader.next().await? {
-            analysis.push(&bytes);
+            analyzer.push(&bytes);
         }
-        Ok(analysis.into_row())
+        Ok(analyzer.into_row())
     }
 }
 
@@ -139,28 +140,28 @@ impl Mailstore {
         let total = prefix_len + body.facts.size;
         let (from, to) = (range.start.min(total), range.end.min(total));
         let prefix = slice(&prefix, 0, &(from..to));
-        let mut wanted = Vec::new();
-        let (mut start, mut stored) = (prefix_len, 0);
+        let mut pieces_in_range = Vec::new();
+        let (mut start, mut stored_start) = (prefix_len, 0);
         let count = body.pieces.len();
         for (number, piece) in (0..).zip(&body.pieces) {
-            let stored_end = stored + u64::from(piece.plain_len);
+            let stored_end = stored_start + u64::from(piece.plain_len);
             let end = prefix_len + edits.as_ref().map_or(stored_end, |edits| edits.position(stored_end));
             if start < to && from < end {
-                let place = if count == 1 {
+                let position = if count == 1 {
                     PiecePosition::Whole
                 } else {
                     PiecePosition::Part(number)
                 };
-                wanted.push((*piece, place, start, stored));
+                pieces_in_range.push((*piece, position, start, stored_start));
             }
-            (start, stored) = (end, stored_end);
+            (start, stored_start) = (end, stored_end);
         }
         let store = self.clone();
-        let pieces = stream::iter(wanted).map(move |(piece, place, start, stored)| {
+        let pieces = stream::iter(pieces_in_range).map(move |(piece, position, start, stored_start)| {
             let (store, edits) = (store.clone(), edits.clone());
             async move {
-                let plain = store.piece(group, &piece, place).await?;
-                let edited = edits.and_then(|edits| edits.apply(&plain, stored));
+                let plain = store.piece(group, &piece, position).await?;
+                let edited = edits.and_then(|edits| edits.apply(&plain, stored_start));
                 let plain = edited.map_or(plain, Bytes::from);
                 Ok(slice(&plain, start, &(from..to)).unwrap_or_default())
             }
@@ -172,33 +173,39 @@ impl Mailstore {
         }
     }
 
-    pub(super) async fn piece(&self, group: GroupId, piece: &Piece, place: PiecePosition) -> Result<Bytes, StoreError> {
+    pub(super) async fn piece(
+        &self,
+        group: GroupId,
+        piece: &Piece,
+        position: PiecePosition,
+    ) -> Result<Bytes, StoreError> {
         let id = BlobId {
             group,
             index: piece.blob,
         };
-        let read = self.client().read_blob(id, READ_WITHIN).await?;
-        let wrong =
+        let checked_piece = self.client().read_blob(id, READ_TIMEOUT).await?;
+        let mismatch_error =
             || StoreError::Inconsistent(format!("blob {id} does not match the piece in the message's metadata"));
-        verify_piece(piece, place, read).ok_or_else(wrong)
+        verify_piece(piece, position, checked_piece).ok_or_else(mismatch_error)
     }
 }
 
 /// Returns the bytes of a verified piece if its record also matches the metadata.
 pub(super) fn verify_piece(piece: &Piece, place: PiecePosition, (found, plain): CheckedPiece) -> Option<Bytes> {
     let expected = PieceSummary {
-        place,
+        position: place,
         plain_len: piece.plain_len,
-        value: piece.value,
+        value: piece.checksum,
     };
     (found == expected).then_some(plain)
 }
 
 /// Returns the part of `bytes` that lies in `range`, or `None` if it is empty. `start` is the offset of `bytes`.
 fn slice(bytes: &Bytes, start: u64, range: &Range<u64>) -> Option<Bytes> {
-    let at =
-        |position: u64| usize::try_from(position.saturating_sub(start)).map_or(bytes.len(), |at| at.min(bytes.len()));
-    let (from, to) = (at(range.start), at(range.end));
+    let index_of = |position: u64| {
+        usize::try_from(position.saturating_sub(start)).map_or(bytes.len(), |index_of| index_of.min(bytes.len()))
+    };
+    let (from, to) = (index_of(range.start), index_of(range.end));
     (from < to).then(|| bytes.slice(from..to))
 }
 
@@ -214,14 +221,14 @@ impl BodyReader {
     /// # Errors
     /// See [`StoreError`].
     pub async fn read_head(mut self, bytes_max: usize) -> Result<Vec<u8>, StoreError> {
-        let mut beginning = Vec::new();
-        while beginning.len() < bytes_max
+        let mut head = Vec::new();
+        while head.len() < bytes_max
             && let Some(bytes) = self.next().await?
         {
-            beginning.extend_from_slice(&bytes);
+            head.extend_from_slice(&bytes);
         }
-        beginning.truncate(bytes_max);
-        Ok(beginning)
+        head.truncate(bytes_max);
+        Ok(head)
     }
 
     /// The next bytes; `None` at the end. Cancel safe.

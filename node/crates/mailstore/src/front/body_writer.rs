@@ -21,14 +21,14 @@ use super::downgrade::{DowngradeBuilder, DowngradeFacts};
 use super::{Mailstore, Pop3Counter, StoreError};
 use crate::command::{AbortUpload, UploadPiece};
 use crate::id::{ThreadKey, UploadId};
-use crate::limits::{COMMAND_WITHIN, DIRECT_WITHIN, PIECES_IN_FLIGHT};
+use crate::limits::{COMMAND_TIMEOUT, DIRECT_DELIVERY_TIMEOUT, PIECES_IN_FLIGHT};
 use crate::record::{BodyFacts, StructureRow};
 use crate::rejection::{LimitKind, Rejection};
 use crate::state::BodySource;
 
 struct Target {
     group: GroupId,
-    failed: Option<StoreError>,
+    error: Option<StoreError>,
 }
 
 /// The resources that a message uses before it is stored in a mailbox.
@@ -45,9 +45,9 @@ pub struct BodyWriter {
     store: Mailstore,
     upload: UploadId,
     targets: Vec<Target>,
-    cutter: PieceSplitter,
-    analysis: MessageAnalyzer,
-    downgrading: Option<Box<DowngradeBuilder>>,
+    splitter: PieceSplitter,
+    analyzer: MessageAnalyzer,
+    downgrade_builder: Option<Box<DowngradeBuilder>>,
     pop3: Pop3Counter,
     size: u64,
     pieces: Vec<PieceSummary>,
@@ -65,10 +65,10 @@ impl Mailstore {
         BodyWriter {
             store: self.clone(),
             upload: UploadId::random(),
-            targets: groups.into_iter().map(|group| Target { group, failed: None }).collect(),
-            cutter: PieceSplitter::default(),
-            analysis: MessageAnalyzer::default(),
-            downgrading: None,
+            targets: groups.into_iter().map(|group| Target { group, error: None }).collect(),
+            splitter: PieceSplitter::default(),
+            analyzer: MessageAnalyzer::default(),
+            downgrade_builder: None,
             pop3: Pop3Counter::default(),
             size: 0,
             pieces: Vec::new(),
@@ -83,7 +83,7 @@ impl BodyWriter {
     #[must_use]
     pub fn with_utf8(mut self, is_utf8: bool) -> Self {
         let supports_downgrade = |target: &Target| self.store.client().level(target.group) >= Level::ACCOUNT_RULES;
-        self.downgrading = (is_utf8 && self.targets.iter().all(supports_downgrade)).then(Box::default);
+        self.downgrade_builder = (is_utf8 && self.targets.iter().all(supports_downgrade)).then(Box::default);
         self
     }
 
@@ -97,8 +97,11 @@ impl BodyWriter {
     #[must_use]
     pub fn footprint(&self) -> Footprint {
         let pieces_bytes = self.size.min(((PIECES_IN_FLIGHT + 1) * PIECE_BYTES) as u64);
-        let state_bytes =
-            self.analysis.state_bytes() + self.downgrading.as_deref().map_or(0, DowngradeBuilder::state_bytes);
+        let state_bytes = self.analyzer.state_bytes()
+            + self
+                .downgrade_builder
+                .as_deref()
+                .map_or(0, DowngradeBuilder::state_bytes);
         Footprint {
             memory_bytes: pieces_bytes + state_bytes as u64,
             disk_bytes: (self.pieces.len() * self.targets.len()) as u64 * PIECE_BYTES as u64,
@@ -122,11 +125,11 @@ impl BodyWriter {
             return Err(Rejection::Limit(LimitKind::Size).into());
         }
         self.pop3.push(bytes);
-        self.analysis.push(bytes);
-        if let Some(downgrading) = &mut self.downgrading {
+        self.analyzer.push(bytes);
+        if let Some(downgrading) = &mut self.downgrade_builder {
             downgrading.push(bytes);
         }
-        for piece in self.cutter.push(bytes).map_err(|error| broken(&error))? {
+        for piece in self.splitter.push(bytes).map_err(|error| piece_error(&error))? {
             self.upload(piece).await?;
         }
         Ok(())
@@ -137,32 +140,32 @@ impl BodyWriter {
     /// # Errors
     /// The last group's error if all groups have failed.
     pub async fn finish(mut self) -> Result<Body, StoreError> {
-        let last = std::mem::take(&mut self.cutter)
+        let last = std::mem::take(&mut self.splitter)
             .finish()
-            .map_err(|error| broken(&error))?;
-        let (mut structure, thread_keys) = std::mem::take(&mut self.analysis).finish();
+            .map_err(|error| piece_error(&error))?;
+        let (mut structure, thread_keys) = std::mem::take(&mut self.analyzer).finish();
         let downgrade = self
-            .downgrading
+            .downgrade_builder
             .take()
             .and_then(|form| form.finish(&mut structure.bytes));
         let parts = if self.pieces.is_empty() {
             self.pieces.push(last.summary);
-            Parts::Inline {
+            BodyStorage::Inline {
                 record: last.record,
                 summary: last.summary,
             }
         } else {
             self.upload(last).await?;
             self.wait_for_uploads(0).await?;
-            let groups = self.targets.iter().map(|target| (target.group, target.failed.clone()));
-            Parts::Uploaded {
+            let groups = self.targets.iter().map(|target| (target.group, target.error.clone()));
+            BodyStorage::Uploaded {
                 groups: groups.collect(),
             }
         };
         let facts = BodyFacts {
             size: self.size,
             pop3_size: self.pop3.finish(),
-            root: piece::root_of(&self.pieces).map_err(|error| broken(&error))?,
+            root: piece::root_of(&self.pieces).map_err(|error| piece_error(&error))?,
         };
         Ok(Body {
             sent_hash: self.sent_hash.unwrap_or(facts.root),
@@ -173,7 +176,7 @@ impl BodyWriter {
             thread_keys,
             upload: self.upload,
             pieces: u32::try_from(self.pieces.len()).unwrap_or(u32::MAX),
-            parts,
+            storage: parts,
         })
     }
 
@@ -190,16 +193,16 @@ impl BodyWriter {
         let number = u32::try_from(self.pieces.len()).unwrap_or(u32::MAX);
         // One unreachable group must not delay the others: it can get the message from their queues later.
         let timeout = if self.targets.len() > 1 {
-            DIRECT_WITHIN
+            DIRECT_DELIVERY_TIMEOUT
         } else {
-            COMMAND_WITHIN
+            COMMAND_TIMEOUT
         };
         self.pieces.push(piece.summary);
-        for (at, target) in self
+        for (target_index, target) in self
             .targets
             .iter()
             .enumerate()
-            .filter(|(_, target)| target.failed.is_none())
+            .filter(|(_, target)| target.error.is_none())
         {
             let (store, group) = (self.store.clone(), target.group);
             let (command, record) = (
@@ -208,26 +211,26 @@ impl BodyWriter {
             );
             self.in_flight.spawn(async move {
                 let outcome = store.run(group, command, Some(record), timeout).await;
-                (at, outcome.map(drop))
+                (target_index, outcome.map(drop))
             });
         }
         self.wait_for_uploads((PIECES_IN_FLIGHT - 1) * self.targets.len()).await
     }
 
     /// Waits until at most `max_in_flight` proposals are in flight.
-    async fn wait_for_uploads(&mut self, left: usize) -> Result<(), StoreError> {
-        while self.in_flight.len() > left {
+    async fn wait_for_uploads(&mut self, max_in_flight: usize) -> Result<(), StoreError> {
+        while self.in_flight.len() > max_in_flight {
             let Some(joined) = self.in_flight.join_next().await else {
                 break;
             };
-            let (at, outcome) =
+            let (target_index, outcome) =
                 joined.map_err(|error| StoreError::Inconsistent(format!("upload task ended: {error}")))?;
             if let Err(error) = outcome {
-                self.targets[at].failed.get_or_insert(error);
+                self.targets[target_index].error.get_or_insert(error);
             }
         }
-        let all_failed = self.targets.iter().all(|target| target.failed.is_some());
-        let last_error = self.targets.iter().rev().find_map(|target| target.failed.clone());
+        let all_failed = self.targets.iter().all(|target| target.error.is_some());
+        let last_error = self.targets.iter().rev().find_map(|target| target.error.clone());
         match last_error {
             Some(error) if all_failed => Err(error),
             _ => Ok(()),
@@ -238,29 +241,29 @@ impl BodyWriter {
 fn upload_command(upload: UploadId, number: u32, summary: &PieceSummary) -> UploadPiece {
     UploadPiece {
         upload,
-        number,
+        index: number,
         plain_len: summary.plain_len,
-        value: summary.value,
+        checksum: summary.value,
     }
 }
 
-fn broken(error: &PieceError) -> StoreError {
+fn piece_error(error: &PieceError) -> StoreError {
     StoreError::Inconsistent(error.to_string())
 }
 
 /// Returns whether every group confirmed the abort.
 async fn abort_upload(store: &Mailstore, upload: UploadId, groups: Vec<GroupId>) -> bool {
-    let mut all = true;
+    let mut all_confirmed = true;
     for group in groups {
-        if let Err(error) = store.run(group, AbortUpload { upload }, None, COMMAND_WITHIN).await {
+        if let Err(error) = store.run(group, AbortUpload { upload }, None, COMMAND_TIMEOUT).await {
             tracing::debug!(%group, %error, "failed to abort the upload, a sweep will free it");
-            all = false;
+            all_confirmed = false;
         }
     }
-    all
+    all_confirmed
 }
 
-enum Parts {
+enum BodyStorage {
     Inline { record: Bytes, summary: PieceSummary },
     Uploaded { groups: Vec<(GroupId, Option<StoreError>)> },
 }
@@ -276,7 +279,7 @@ pub struct Body {
     pub(super) thread_keys: Vec<ThreadKey>,
     upload: UploadId,
     pieces: u32,
-    parts: Parts,
+    storage: BodyStorage,
 }
 
 impl Body {
@@ -295,9 +298,9 @@ impl Body {
     /// Returns the body source and the blob for a command to `group`.
     pub(crate) fn source(&self, group: GroupId) -> Result<(BodySource, Option<Bytes>), StoreError> {
         let (facts, structure) = (self.facts, self.structure.clone());
-        match &self.parts {
-            Parts::Inline { record, .. } => Ok((BodySource::Inline { facts, structure }, Some(record.clone()))),
-            Parts::Uploaded { groups } => match groups.iter().find(|(known, _)| *known == group) {
+        match &self.storage {
+            BodyStorage::Inline { record, .. } => Ok((BodySource::Inline { facts, structure }, Some(record.clone()))),
+            BodyStorage::Uploaded { groups } => match groups.iter().find(|(upload_group, _)| *upload_group == group) {
                 Some((_, None)) => {
                     let (upload, pieces) = (self.upload, self.pieces);
                     Ok((
@@ -336,23 +339,23 @@ impl Body {
         &mut self,
         group: GroupId,
     ) -> Option<(usize, BoxFuture<'static, Result<(), StoreError>>)> {
-        let uploaded = Parts::Uploaded {
+        let uploaded = BodyStorage::Uploaded {
             groups: vec![(group, None)],
         };
-        let Parts::Inline { record, summary } = &self.parts else {
+        let BodyStorage::Inline { record, summary } = &self.storage else {
             return None;
         };
         let (store, record) = (self.store.clone(), record.clone());
         let command = upload_command(self.upload, 0, summary);
-        self.parts = uploaded;
+        self.storage = uploaded;
         let bytes = record.len();
-        let upload = async move { store.run(group, command, Some(record), COMMAND_WITHIN).await.map(drop) };
+        let upload = async move { store.run(group, command, Some(record), COMMAND_TIMEOUT).await.map(drop) };
         Some((bytes, upload.boxed()))
     }
 
     /// Frees the upload in `groups`, unless a message there uses it.
     pub(super) async fn abort_uploads(&self, groups: Vec<GroupId>) {
-        if matches!(self.parts, Parts::Uploaded { .. }) {
+        if matches!(self.storage, BodyStorage::Uploaded { .. }) {
             abort_upload(&self.store, self.upload, groups).await;
         }
     }
@@ -360,12 +363,12 @@ impl Body {
     /// Frees the upload of a body that will not be stored. Unreachable groups sweep it after an hour. Returns whether every group
     /// was reached.
     pub async fn discard(self) -> bool {
-        match &self.parts {
-            Parts::Uploaded { groups } => {
+        match &self.storage {
+            BodyStorage::Uploaded { groups } => {
                 let groups = groups.iter().map(|(group, _)| *group).collect();
                 abort_upload(&self.store, self.upload, groups).await
             }
-            Parts::Inline { .. } => true,
+            BodyStorage::Inline { .. } => true,
         }
     }
 }

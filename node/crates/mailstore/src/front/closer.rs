@@ -14,13 +14,13 @@ use mail_model::{AccountId, GroupId};
 use super::{Mailstore, StoreError};
 use crate::command::{CloseDeliveries, CloseScope, ClosedDelivery};
 use crate::id::DeliveryKey;
-use crate::limits::{CLOSE_EVERY, CLOSES_PER_COMMAND, CLOSES_WAITING_MAX, COMMAND_WITHIN};
+use crate::limits::{CLOSE_INTERVAL, CLOSES_PER_COMMAND, COMMAND_TIMEOUT, PENDING_CLOSES_MAX};
 
 /// A recipient and its delivery key.
 type RecipientKey = (AccountId, DeliveryKey);
 
 #[derive(Default)]
-struct GroupCloses {
+struct GroupPendingCloses {
     /// Includes those that are being closed now.
     deliveries: VecDeque<ClosedDelivery>,
     /// The number of deliveries removed from the front of `deliveries`, and so the sequence number of the first one in it.
@@ -37,7 +37,7 @@ pub(super) struct PendingCloses {
 
 #[derive(Default)]
 struct PendingClosesState {
-    groups: BTreeMap<GroupId, GroupCloses>,
+    groups: BTreeMap<GroupId, GroupPendingCloses>,
     /// How often each recipient key occurs in `groups`. A fast path: almost no delivery matches a pending one.
     key_counts: HashMap<RecipientKey, u32>,
 }
@@ -47,7 +47,7 @@ impl PendingClosesState {
         *self.key_counts.entry(recipient_key(&closed)).or_default() += 1;
         let waiting = self.groups.entry(group).or_default();
         waiting.deliveries.push_back(closed);
-        if waiting.deliveries.len() > CLOSES_WAITING_MAX {
+        if waiting.deliveries.len() > PENDING_CLOSES_MAX {
             self.remove_first(group);
         }
     }
@@ -69,13 +69,13 @@ impl PendingClosesState {
     }
 
     /// Whether `group` has a pending close that matches one of `recipients`.
-    fn has_pending(&self, group: GroupId, to: &[RecipientKey]) -> bool {
-        let is_of = |closed: &ClosedDelivery| to.contains(&recipient_key(closed));
-        to.iter().any(|name| self.key_counts.contains_key(name))
+    fn has_pending(&self, group: GroupId, recipients: &[RecipientKey]) -> bool {
+        let is_match = |closed: &ClosedDelivery| recipients.contains(&recipient_key(closed));
+        recipients.iter().any(|key| self.key_counts.contains_key(key))
             && self
                 .groups
                 .get(&group)
-                .is_some_and(|waiting| waiting.deliveries.iter().any(is_of))
+                .is_some_and(|waiting| waiting.deliveries.iter().any(is_match))
     }
 }
 
@@ -93,8 +93,8 @@ impl PendingCloses {
     }
 
     /// Whether `group` has a pending close that matches one of `recipients`.
-    fn has_pending(&self, group: GroupId, to: &[RecipientKey]) -> bool {
-        self.lock().has_pending(group, to)
+    fn has_pending(&self, group: GroupId, recipients: &[RecipientKey]) -> bool {
+        self.lock().has_pending(group, recipients)
     }
 
     fn flush_lock(&self, group: GroupId) -> Arc<tokio::sync::Mutex<()>> {
@@ -103,22 +103,22 @@ impl PendingCloses {
 
     /// Returns the next batch of a group, and the sequence number after its last delivery.
     fn next_batch(&self, group: GroupId) -> (Vec<ClosedDelivery>, u64) {
-        let mut all = self.lock();
-        let waiting = all.groups.entry(group).or_default();
-        let some: Vec<_> = waiting.deliveries.iter().take(CLOSES_PER_COMMAND).collect();
-        let behind = waiting.removed_count + some.len() as u64;
-        (some.into_iter().copied().collect(), behind)
+        let mut state = self.lock();
+        let waiting = state.groups.entry(group).or_default();
+        let batch: Vec<_> = waiting.deliveries.iter().take(CLOSES_PER_COMMAND).collect();
+        let end_sequence = waiting.removed_count + batch.len() as u64;
+        (batch.into_iter().copied().collect(), end_sequence)
     }
 
     /// Removes the deliveries before sequence number `end_sequence`, which are now closed.
-    fn remove_closed(&self, group: GroupId, behind: u64) {
-        let mut all = self.lock();
-        while all
+    fn remove_closed(&self, group: GroupId, end_sequence: u64) {
+        let mut state = self.lock();
+        while state
             .groups
             .get(&group)
-            .is_some_and(|waiting| waiting.removed_count < behind)
+            .is_some_and(|waiting| waiting.removed_count < end_sequence)
         {
-            all.remove_first(group);
+            state.remove_first(group);
         }
     }
 
@@ -133,26 +133,26 @@ impl Mailstore {
     pub(super) async fn flush_matching_closes(
         &self,
         group: GroupId,
-        to: &[RecipientKey],
+        recipients: &[RecipientKey],
         timeout: Duration,
     ) -> Result<(), StoreError> {
-        if self.inner.pending_closes.has_pending(group, to) {
+        if self.inner.pending_closes.has_pending(group, recipients) {
             self.flush_closes(group, timeout).await?;
         }
         Ok(())
     }
 
     async fn flush_closes(&self, group: GroupId, timeout: Duration) -> Result<(), StoreError> {
-        let closing = &self.inner.pending_closes;
-        let turn = closing.flush_lock(group);
-        let _turn = turn.lock().await;
+        let pending = &self.inner.pending_closes;
+        let flush_lock = pending.flush_lock(group);
+        let _guard = flush_lock.lock().await;
         loop {
-            let (deliveries, behind) = closing.next_batch(group);
+            let (deliveries, end_sequence) = pending.next_batch(group);
             if deliveries.is_empty() {
                 return Ok(());
             }
             self.run(group, CloseDeliveries { deliveries }, None, timeout).await?;
-            closing.remove_closed(group, behind);
+            pending.remove_closed(group, end_sequence);
         }
     }
 }
@@ -204,7 +204,7 @@ impl DeliveryCloser {
 
     /// Runs forever. Cancel safe: deliveries that are not closed yet stay open.
     pub async fn run(&self) {
-        let mut ticker = tokio::time::interval(CLOSE_EVERY);
+        let mut ticker = tokio::time::interval(CLOSE_INTERVAL);
         ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             ticker.tick().await;
@@ -216,7 +216,7 @@ impl DeliveryCloser {
     pub async fn run_once(&self) {
         let groups = stream::iter(self.store.inner.pending_closes.groups());
         let close = |group| async move {
-            if let Err(error) = self.store.flush_closes(group, COMMAND_WITHIN).await {
+            if let Err(error) = self.store.flush_closes(group, COMMAND_TIMEOUT).await {
                 tracing::debug!(%group, %error, "failed to close deliveries, will retry");
             }
         };

@@ -29,14 +29,14 @@ impl Account {
         } else {
             uids.len()
         });
-        let later = self.total_amount(from, rest).await?;
-        let mut done = vec![self.copy_step(step(first), later).await?];
+        let later_amount = self.total_amount(from, rest).await?;
+        let mut copied_steps = vec![self.copy_step(step(first), later_amount).await?];
         for uids in rest.chunks(MESSAGES_PER_COMMAND) {
             match self.copy_step(step(uids), Amount::default()).await {
-                Ok(copied) => done.push(copied),
+                Ok(copied) => copied_steps.push(copied),
                 Err(error @ StoreError::Uncertain(_)) => return Err(error),
                 Err(error) => {
-                    return Err(match self.roll_back_copies(to, &done).await {
+                    return Err(match self.roll_back_copies(to, &copied_steps).await {
                         // The copies were deleted with the mailbox.
                         Ok(()) | Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => error,
                         Err(cause) => StoreError::Uncertain(format!("roll back a partial COPY: {cause}")),
@@ -44,21 +44,21 @@ impl Account {
                 }
             }
         }
-        Ok(done)
+        Ok(copied_steps)
     }
 
-    async fn copy_step(&self, copy: CopyMessages, later: Amount) -> Result<Copied, StoreError> {
-        if !self.has_account_rules() {
+    async fn copy_step(&self, copy: CopyMessages, later_amount: Amount) -> Result<Copied, StoreError> {
+        if !self.supports_account_rules() {
             return self.run(copy, None).await;
         }
         let step = |only_to_delete| CopyStep {
             copy: copy.clone(),
-            later_steps: later,
+            later_steps: later_amount,
             only_to_delete,
         };
         match self.run(step(false), None).await {
-            Err(full @ StoreError::NoSpace(_)) => match self.run(step(true), None).await {
-                Err(StoreError::Rejected(Rejection::OverQuota)) => Err(full),
+            Err(no_space_error @ StoreError::NoSpace(_)) => match self.run(step(true), None).await {
+                Err(StoreError::Rejected(Rejection::OverQuota)) => Err(no_space_error),
                 outcome => outcome,
             },
             outcome => outcome,
@@ -84,9 +84,9 @@ impl Account {
 
     /// Rolls back by expunging the copies, which works even over quota or on full shelves. The user did not delete them, so
     /// undelete does not retain them.
-    async fn roll_back_copies(&self, to: MailboxId, done: &[Copied]) -> Result<(), StoreError> {
+    async fn roll_back_copies(&self, to: MailboxId, copied_steps: &[Copied]) -> Result<(), StoreError> {
         let deleted = FlagSet::from(SystemFlags::DELETED);
-        for range in done.iter().filter_map(|copied| copied.target) {
+        for range in copied_steps.iter().filter_map(|copied| copied.target) {
             let uids: Vec<_> = (range.first.get()..=range.last.get()).filter_map(Uid::new).collect();
             self.store_flags(to, &uids, StoreMode::Add, &deleted).await?;
             // One step copied these messages, so they fit into one entry.

@@ -12,7 +12,7 @@ use crate::command::{
     CloseScope, ClosedDelivery, CrossGroupDelivery, Deliver, DeliverTo, Delivered, Enqueued, RecipientOutcome,
 };
 use crate::id::{DeliveryId, DeliveryKey, IdSeed};
-use crate::limits::{COMMAND_WITHIN, DIRECT_WITHIN, RECIPIENTS_PER_COMMAND};
+use crate::limits::{COMMAND_TIMEOUT, DIRECT_DELIVERY_TIMEOUT, RECIPIENTS_PER_COMMAND};
 use crate::record::RequestedDsn;
 use crate::rejection::Rejection;
 
@@ -64,7 +64,7 @@ pub struct Queued {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Accepted {
     /// The message is stored in the mailbox.
-    Placed(StoredDelivery),
+    Stored(StoredDelivery),
     /// The message is queued.
     Queued(Queued),
 }
@@ -74,7 +74,7 @@ impl Accepted {
     #[must_use]
     pub fn delivery(&self) -> DeliveryId {
         match self {
-            Self::Placed(placed) => placed.delivery,
+            Self::Stored(placed) => placed.delivery,
             Self::Queued(queued) => queued.delivery,
         }
     }
@@ -131,13 +131,13 @@ pub struct Deliveries {
 
 /// A recipient with its delivery key, which is set if the client can retry.
 pub(super) struct KeyedRecipient<'r> {
-    pub(super) to: &'r DeliverRecipient,
+    pub(super) recipient: &'r DeliverRecipient,
     pub(super) key: Option<DeliveryKey>,
 }
 
 impl KeyedRecipient<'_> {
     pub(super) fn recipient_key(&self) -> Option<(AccountId, DeliveryKey)> {
-        Some((self.to.account, self.key?))
+        Some((self.recipient.account, self.key?))
     }
 }
 
@@ -148,7 +148,7 @@ pub(super) struct GroupAttempt<'r> {
     /// One per recipient.
     pub(super) results: Vec<Result<Accepted, StoreError>>,
     /// The stored body, if any recipient got the message.
-    pub(super) stored: Option<LogIndex>,
+    pub(super) stored_body: Option<LogIndex>,
     /// Whether the upload still exists in the group, unless it was stored as a body. A group that got no command sweeps the
     /// upload after an hour.
     pub(super) keeps_upload: bool,
@@ -164,38 +164,43 @@ impl Mailstore {
     /// are queued only if every local recipient was accepted.
     pub async fn deliver(&self, body: Body, delivery: &Delivery, recipients: &[DeliverRecipient]) -> Deliveries {
         let groups = by_group(&body, delivery, recipients);
-        let may_be_queued = delivery.may_queue && groups.len() > 1 || recipients.iter().any(|to| !to.has_free_quota);
+        let may_be_queued =
+            delivery.may_queue && groups.len() > 1 || recipients.iter().any(|recipient| !recipient.has_free_quota);
         let attempts = groups
             .into_iter()
-            .map(|(group, of_group)| self.attempt(&body, delivery, group, of_group, may_be_queued));
+            .map(|(group, group_recipients)| self.attempt(&body, delivery, group, group_recipients, may_be_queued));
         let mut attempts = join_all(attempts).await;
         if let Some(sender) = &delivery.sender {
             self.queue_failed_recipients(&body, delivery, sender, &mut attempts)
                 .await;
         }
-        let is_left = |attempt: &&GroupAttempt<'_>| attempt.keeps_upload && attempt.stored.is_none();
-        let mut left: Vec<_> = attempts.iter().filter(is_left).map(|attempt| attempt.group).collect();
+        let has_unused_upload = |attempt: &&GroupAttempt<'_>| attempt.keeps_upload && attempt.stored_body.is_none();
+        let mut groups_with_unused_upload: Vec<_> = attempts
+            .iter()
+            .filter(has_unused_upload)
+            .map(|attempt| attempt.group)
+            .collect();
         let mut open = self.open_deliveries(delivery, &attempts);
         let mut outgoing = None;
         if let Some(to_send) = &delivery.outgoing {
             // Boxed, so that it does not enlarge the future of other deliveries.
             let queued = Box::pin(self.queue_outgoing(&body, delivery, to_send, &attempts, &mut open)).await;
-            left.retain(|group| !queued.as_ref().is_ok_and(|(used, _)| used == group));
+            groups_with_unused_upload.retain(|group| !queued.as_ref().is_ok_and(|(used, _)| used == group));
             outgoing = Some(queued.map(|(_, enqueued)| enqueued));
         }
-        body.abort_uploads(left).await;
-        let of_attempt = |attempt: GroupAttempt<'_>| {
-            let to: Vec<_> = attempt.recipients.iter().map(|keyed| keyed.to.account).collect();
-            to.into_iter().zip(attempt.results)
+        body.abort_uploads(groups_with_unused_upload).await;
+        let results_by_account = |attempt: GroupAttempt<'_>| {
+            let recipient: Vec<_> = attempt.recipients.iter().map(|keyed| keyed.recipient.account).collect();
+            recipient.into_iter().zip(attempt.results)
         };
-        let answers: BTreeMap<_, _> = attempts.into_iter().flat_map(of_attempt).collect();
-        let answer = |to: &DeliverRecipient| {
+        let answers: BTreeMap<_, _> = attempts.into_iter().flat_map(results_by_account).collect();
+        let answer = |recipient: &DeliverRecipient| {
             let unknown = || {
                 Err(StoreError::Inconsistent(
                     "missing delivery result for a recipient".to_owned(),
                 ))
             };
-            answers.get(&to.account).cloned().unwrap_or_else(unknown)
+            answers.get(&recipient.account).cloned().unwrap_or_else(unknown)
         };
         let answers = recipients.iter().map(answer).collect();
         Deliveries {
@@ -213,50 +218,54 @@ impl Mailstore {
         mut recipients: Vec<KeyedRecipient<'r>>,
         may_be_queued: bool,
     ) -> GroupAttempt<'r> {
-        recipients.sort_by_key(|keyed| !keyed.to.has_free_quota);
-        let with_free_quota = recipients.partition_point(|keyed| keyed.to.has_free_quota);
+        recipients.sort_by_key(|keyed| !keyed.recipient.has_free_quota);
+        let free_quota_count = recipients.partition_point(|keyed| keyed.recipient.has_free_quota);
         let mut attempt = GroupAttempt {
             group,
             results: Vec::with_capacity(recipients.len()),
             recipients,
-            stored: None,
+            stored_body: None,
             keeps_upload: false,
             has_answered: false,
             is_up_to_date: true,
         };
-        let timeout = if may_be_queued { DIRECT_WITHIN } else { COMMAND_WITHIN };
-        let names: Vec<_> = attempt
+        let timeout = if may_be_queued {
+            DIRECT_DELIVERY_TIMEOUT
+        } else {
+            COMMAND_TIMEOUT
+        };
+        let recipient_keys: Vec<_> = attempt
             .recipients
             .iter()
             .filter_map(KeyedRecipient::recipient_key)
             .collect();
-        if let Err(error) = self.flush_matching_closes(group, &names, timeout).await {
+        if let Err(error) = self.flush_matching_closes(group, &recipient_keys, timeout).await {
             attempt.is_up_to_date = false;
             attempt.results = vec![Err(error); attempt.recipients.len()];
             return attempt;
         }
         // A command that stores nothing for its recipients would free the upload, which the next command needs.
-        let keeps_upload = may_be_queued || with_free_quota > RECIPIENTS_PER_COMMAND || delivery.outgoing.is_some();
+        let keeps_upload = may_be_queued || free_quota_count > RECIPIENTS_PER_COMMAND || delivery.outgoing.is_some();
         let cross_group = keeps_upload.then_some(CrossGroupDelivery::Direct);
-        for chunk in attempt.recipients[..with_free_quota].chunks(RECIPIENTS_PER_COMMAND) {
-            let stored = attempt.stored;
+        for chunk in attempt.recipients[..free_quota_count].chunks(RECIPIENTS_PER_COMMAND) {
+            let stored = attempt.stored_body;
             let command = self.deliver_chunk(body, delivery, &attempt, chunk, cross_group, timeout);
             match command.await {
                 Ok(delivered) => {
                     attempt.has_answered = true;
                     attempt.keeps_upload = keeps_upload;
-                    attempt.stored = stored.or(delivered.body);
+                    attempt.stored_body = stored.or(delivered.body);
                     let outcomes = delivered.outcomes.into_iter();
-                    let answers = outcomes.map(|outcome| Ok(Accepted::Placed(delivery_result(delivery.id, outcome)?)));
+                    let answers = outcomes.map(|outcome| Ok(Accepted::Stored(delivery_result(delivery.id, outcome)?)));
                     attempt.results.extend(answers);
                 }
                 Err(error) => attempt.results.extend(chunk.iter().map(|_| Err(error.clone()))),
             }
         }
-        let full = attempt.recipients.len() - with_free_quota;
+        let over_quota_count = attempt.recipients.len() - free_quota_count;
         attempt
             .results
-            .extend(std::iter::repeat_n(Err(Rejection::OverQuota.into()), full));
+            .extend(std::iter::repeat_n(Err(Rejection::OverQuota.into()), over_quota_count));
         attempt
     }
 
@@ -264,7 +273,7 @@ impl Mailstore {
     fn open_deliveries(&self, delivery: &Delivery, attempts: &[GroupAttempt<'_>]) -> OpenDeliveries {
         let mut open = OpenDeliveries::new(self.clone());
         let is_new = |answer: &Result<Accepted, StoreError>| match answer {
-            Ok(Accepted::Placed(placed)) => placed.delivery == delivery.id,
+            Ok(Accepted::Stored(placed)) => placed.delivery == delivery.id,
             Ok(Accepted::Queued(_)) | Err(_) => false,
         };
         // If the transaction is a retry, or a group did not answer, an attempt may be in a queue.
@@ -308,20 +317,20 @@ impl Mailstore {
         timeout: Duration,
     ) -> Result<Delivered, StoreError> {
         let group = attempt.group;
-        let (source, blob) = body.source_or(attempt.stored, group)?;
-        let to = |keyed: &KeyedRecipient<'_>| DeliverTo {
-            account: keyed.to.account,
-            prefix: keyed.to.prefix.clone(),
+        let (source, blob) = body.source_or(attempt.stored_body, group)?;
+        let to_command_recipient = |keyed: &KeyedRecipient<'_>| DeliverTo {
+            account: keyed.recipient.account,
+            prefix: keyed.recipient.prefix.clone(),
             key: keyed.key,
-            downgraded_size: body.downgraded_size(&keyed.to.prefix),
-            is_junk: keyed.to.is_junk,
+            downgraded_size: body.downgraded_size(&keyed.recipient.prefix),
+            is_junk: keyed.recipient.is_junk,
         };
         let command = Deliver {
             seed: IdSeed::random(),
             source,
             thread_keys: body.thread_keys.clone(),
             date: delivery.date,
-            recipients: recipients.iter().map(to).collect(),
+            recipients: recipients.iter().map(to_command_recipient).collect(),
             delivery: delivery.id,
             cross_group,
             received_ms: delivery.received_ms,
@@ -340,9 +349,14 @@ fn by_group<'r>(
     let base_hasher = delivery.sender.as_ref().map(|sender| message_hasher(body, sender));
     let mut groups: BTreeMap<GroupId, Vec<KeyedRecipient<'r>>> = BTreeMap::new();
     let mut accounts = BTreeSet::new();
-    for to in recipients.iter().filter(|to| accounts.insert(to.account)) {
-        let key = base_hasher.as_ref().map(|base_hasher| key_of(base_hasher, to.account));
-        groups.entry(to.group).or_default().push(KeyedRecipient { to, key });
+    for recipient in recipients.iter().filter(|recipient| accounts.insert(recipient.account)) {
+        let key = base_hasher
+            .as_ref()
+            .map(|base_hasher| key_of(base_hasher, recipient.account));
+        groups
+            .entry(recipient.group)
+            .or_default()
+            .push(KeyedRecipient { recipient, key });
     }
     groups
 }

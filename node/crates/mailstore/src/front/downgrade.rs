@@ -49,8 +49,8 @@ impl DowngradeBuilder {
         let has_edits = !edits.is_empty();
         if has_edits {
             // The row is empty if the structure was too large even without the downgraded form.
-            let both = StructureRow::decode(row).ok()?.encode_with_downgrade(&edits, structure);
-            *row = (both.len() <= STRUCTURE_BYTES_MAX).then_some(both)?;
+            let combined_row = StructureRow::decode(row).ok()?.encode_with_downgrade(&edits, structure);
+            *row = (combined_row.len() <= STRUCTURE_BYTES_MAX).then_some(combined_row)?;
         }
         let pop3_size = self.pop3.finish();
         Some(DowngradeFacts { pop3_size, has_edits })

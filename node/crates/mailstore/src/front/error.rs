@@ -29,7 +29,7 @@ pub enum StoreError {
     Expunged,
     /// The name of a mailbox needs a level that its group does not have yet: `NO [CANNOT]`.
     #[error("a mailbox name can contain % or * only after the administrator has finished the upgrade")]
-    WildcardsTooEarly,
+    WildcardsNotEnabled,
     /// No quorum or replica is reachable. No effect.
     #[error("{0}")]
     Unavailable(String),
@@ -77,7 +77,7 @@ impl StoreError {
                 | Rejection::OtherRestore
                 | Rejection::BadUidl => ErrorClass::User,
             },
-            Self::Expunged | Self::WildcardsTooEarly => ErrorClass::User,
+            Self::Expunged | Self::WildcardsNotEnabled => ErrorClass::User,
             Self::Unavailable(_) | Self::NoSpace(_) => ErrorClass::Temporary,
             Self::Uncertain(_) => ErrorClass::Uncertain,
             Self::Damaged(_) | Self::Inconsistent(_) => ErrorClass::Server,

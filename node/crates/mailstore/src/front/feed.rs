@@ -23,7 +23,7 @@ pub struct AccountFeed {
 impl Account {
     /// Subscribes to the account's future changes.
     #[must_use]
-    pub fn follow(&self) -> AccountFeed {
+    pub fn subscribe_changes(&self) -> AccountFeed {
         let feed = self.store().client().subscribe(self.group(), self.id().0);
         AccountFeed {
             account: self.clone(),
@@ -36,16 +36,16 @@ impl AccountFeed {
     /// Waits for the next notification; `None` once the node shuts down. Cancel safe.
     pub async fn next(&mut self) -> Option<FeedNotification> {
         let event = self.feed.next().await?;
-        Some(self.read(event))
+        Some(self.decode_notification(event))
     }
 
     /// Returns a pending notification without waiting.
     pub fn try_next(&mut self) -> Option<FeedNotification> {
         let event = self.feed.try_next()?;
-        Some(self.read(event))
+        Some(self.decode_notification(event))
     }
 
-    fn read(&self, event: FeedEvent) -> FeedNotification {
+    fn decode_notification(&self, event: FeedEvent) -> FeedNotification {
         match event {
             FeedEvent::Lagged => FeedNotification::Lagged,
             FeedEvent::Event { token, event } => {

@@ -9,7 +9,7 @@
 //!   the message's current row to access the bytes (P3).
 //! - On a cache miss the caller reads the body.
 //! - The least recently used list is evicted first. A full list accepts no more entries, so a huge mailbox does not evict itself.
-//! - A list expires [`KEPT_FIELDS_FOR`] after its creation, used or not, so no data of deleted mail remains.
+//! - A list expires [`FIELD_CACHE_TTL`] after its creation, used or not, so no data of deleted mail remains.
 //!
 //! Must not know: how fields are chosen from a header.
 
@@ -21,8 +21,8 @@ use tokio::time::Instant;
 
 use super::Account;
 use crate::limits::{
-    DETAILS_BYTES, KEPT_FIELD_LIST_BYTES_MAX, KEPT_FIELD_LISTS_MAX, KEPT_FIELDS_BYTES_MAX, KEPT_FIELDS_FOR,
-    KEPT_FIELDS_MESSAGE_BYTES_MAX, KEPT_FIELDS_OVERHEAD_BYTES, PAGE_ROWS,
+    DETAILS_BYTES, FIELD_CACHE_BYTES_MAX, FIELD_CACHE_LIST_BYTES_MAX, FIELD_CACHE_LISTS_MAX,
+    FIELD_CACHE_MESSAGE_BYTES_MAX, FIELD_CACHE_OVERHEAD_BYTES, FIELD_CACHE_TTL, PAGE_ROWS,
 };
 use crate::query::Summary;
 
@@ -36,12 +36,12 @@ pub struct Fields {
 impl Fields {
     /// The bytes, if they are intact and belong to `message`.
     #[must_use]
-    pub fn checked(&self, message: &Summary) -> Option<&[u8]> {
+    pub fn verified_bytes(&self, message: &Summary) -> Option<&[u8]> {
         (checksum(message, &self.bytes) == self.checksum).then_some(&self.bytes)
     }
 
     fn memory_bytes(&self) -> usize {
-        self.bytes.len() + KEPT_FIELDS_OVERHEAD_BYTES
+        self.bytes.len() + FIELD_CACHE_OVERHEAD_BYTES
     }
 }
 
@@ -65,7 +65,7 @@ struct List {
 struct Lists {
     by_key: HashMap<Key, List>,
     memory_bytes: usize,
-    uses: u64,
+    use_counter: u64,
 }
 
 impl Lists {
@@ -76,11 +76,11 @@ impl Lists {
             created: Instant::now(),
             last_used: 0,
         });
-        self.uses += 1;
-        list.last_used = self.uses;
+        self.use_counter += 1;
+        list.last_used = self.use_counter;
         self.memory_bytes -= list.memory_bytes;
         list.memory_bytes -= list.messages.remove(&uid).map_or(0, |old| old.memory_bytes());
-        if list.memory_bytes + fields.memory_bytes() <= KEPT_FIELD_LIST_BYTES_MAX {
+        if list.memory_bytes + fields.memory_bytes() <= FIELD_CACHE_LIST_BYTES_MAX {
             list.memory_bytes += fields.memory_bytes();
             list.messages.insert(uid, fields);
         }
@@ -89,7 +89,7 @@ impl Lists {
 
     /// Evicts the least recently used list if a limit is exceeded.
     fn evict(&mut self) -> Option<List> {
-        if self.memory_bytes <= KEPT_FIELDS_BYTES_MAX && self.by_key.len() <= KEPT_FIELD_LISTS_MAX {
+        if self.memory_bytes <= FIELD_CACHE_BYTES_MAX && self.by_key.len() <= FIELD_CACHE_LISTS_MAX {
             return None;
         }
         let (&key, _) = self.by_key.iter().min_by_key(|(_, list)| list.last_used)?;
@@ -111,7 +111,7 @@ impl FieldCache {
     /// Drops expired lists.
     pub(super) fn expire(&self, now: Instant) {
         let mut lists = self.lock();
-        let expired = lists.by_key.extract_if(|_, list| list.created + KEPT_FIELDS_FOR <= now);
+        let expired = lists.by_key.extract_if(|_, list| list.created + FIELD_CACHE_TTL <= now);
         let expired: Vec<List> = expired.map(|(_, list)| list).collect();
         lists.memory_bytes -= expired.iter().map(|list| list.memory_bytes).sum::<usize>();
         drop(lists);
@@ -127,10 +127,10 @@ pub struct FieldList {
 impl Account {
     /// Returns the cached header fields of a mailbox. `selector` must encode everything that determines a message's cached bytes.
     #[must_use]
-    pub fn field_list(&self, mailbox: MailboxId, choice: &[u8]) -> FieldList {
+    pub fn field_list(&self, mailbox: MailboxId, selector: &[u8]) -> FieldList {
         FieldList {
             cache: self.store().inner.field_cache.clone(),
-            key: (self.id(), mailbox, blake3::hash(choice).into()),
+            key: (self.id(), mailbox, blake3::hash(selector).into()),
         }
     }
 }
@@ -142,8 +142,8 @@ impl FieldList {
         let Some(list) = lists.by_key.get_mut(&self.key) else {
             return Vec::new();
         };
-        lists.uses += 1;
-        list.last_used = lists.uses;
+        lists.use_counter += 1;
+        list.last_used = lists.use_counter;
         let mut bytes_left = DETAILS_BYTES;
         let found = uids.take(PAGE_ROWS).map_while(|uid| {
             let fields = list.messages.get(&uid)?;
@@ -163,7 +163,7 @@ impl FieldList {
 
     /// Caches `bytes`, which were just read from `message`, if the limits allow it.
     pub fn insert(&self, message: &Summary, bytes: &[u8]) {
-        if bytes.len() > KEPT_FIELDS_MESSAGE_BYTES_MAX {
+        if bytes.len() > FIELD_CACHE_MESSAGE_BYTES_MAX {
             return;
         }
         let fields = Fields {
@@ -185,7 +185,7 @@ mod tests {
 
     use super::*;
     use crate::front::Sweeper;
-    use crate::limits::SWEEP_EVERY;
+    use crate::limits::SWEEP_INTERVAL;
     use crate::record::{HotRow, KeywordBits};
     use crate::testing::{Cluster, uid};
 
@@ -217,7 +217,7 @@ mod tests {
         account.field_list(MailboxId(1), &choice.to_le_bytes())
     }
 
-    fn has(list: &FieldList, number: usize) -> bool {
+    fn is_cached(list: &FieldList, number: usize) -> bool {
         !list.get_leading(once(message(number).uid)).is_empty()
     }
 
@@ -226,55 +226,55 @@ mod tests {
         let ann = account().await;
         list(&ann, 0).insert(&message(1), b"To: b");
         let mut fields = list(&ann, 0).get_leading(once(uid(1))).remove(0);
-        assert_eq!(fields.checked(&message(1)), Some(&b"To: b"[..]));
+        assert_eq!(fields.verified_bytes(&message(1)), Some(&b"To: b"[..]));
         let mut others = [2, 1, 1].map(message);
         others[1].hot.body = LogIndex(2);
         others[2].hot.created_modseq = ModSeq(2);
-        assert!(others.iter().all(|other| fields.checked(other).is_none()));
+        assert!(others.iter().all(|other| fields.verified_bytes(other).is_none()));
         Arc::make_mut(&mut fields.bytes)[4] ^= 1;
-        assert_eq!(fields.checked(&message(1)), None);
+        assert_eq!(fields.verified_bytes(&message(1)), None);
 
         let bob = ann.store().account(AccountId(2), ann.group());
         let archive = ann.field_list(MailboxId(2), &0_usize.to_le_bytes());
-        assert!(!has(&list(&bob, 0), 1) && !has(&archive, 1) && !has(&list(&ann, 1), 1));
+        assert!(!is_cached(&list(&bob, 0), 1) && !is_cached(&archive, 1) && !is_cached(&list(&ann, 1), 1));
     }
 
     #[tokio::test]
     async fn full_list_rejects_entries_and_lru_list_is_evicted() {
         let account = account().await;
         let lists = [0, 1, 2].map(|choice| list(&account, choice));
-        let bytes = vec![b'x'; KEPT_FIELDS_MESSAGE_BYTES_MAX - KEPT_FIELDS_OVERHEAD_BYTES];
-        let fit = KEPT_FIELD_LIST_BYTES_MAX / KEPT_FIELDS_MESSAGE_BYTES_MAX;
+        let bytes = vec![b'x'; FIELD_CACHE_MESSAGE_BYTES_MAX - FIELD_CACHE_OVERHEAD_BYTES];
+        let entries_per_list = FIELD_CACHE_LIST_BYTES_MAX / FIELD_CACHE_MESSAGE_BYTES_MAX;
         for list in &lists[..2] {
             // The first message comes twice, and counts once.
             once(1)
-                .chain(1..=fit + 1)
+                .chain(1..=entries_per_list + 1)
                 .for_each(|number| list.insert(&message(number), &bytes));
-            assert!(has(list, fit) && !has(list, fit + 1));
+            assert!(is_cached(list, entries_per_list) && !is_cached(list, entries_per_list + 1));
         }
         assert_eq!(lists[0].get_leading(repeat(uid(1))).len(), DETAILS_BYTES / bytes.len());
-        lists[2].insert(&message(1), &vec![b'x'; KEPT_FIELDS_MESSAGE_BYTES_MAX + 1]);
-        assert!(!has(&lists[2], 1));
+        lists[2].insert(&message(1), &vec![b'x'; FIELD_CACHE_MESSAGE_BYTES_MAX + 1]);
+        assert!(!is_cached(&lists[2], 1));
         lists[2].insert(&message(1), b"");
-        assert_eq!(lists.map(|list| has(&list, 1)), [true, false, true]);
+        assert_eq!(lists.map(|list| is_cached(&list, 1)), [true, false, true]);
     }
 
     #[tokio::test]
     async fn the_number_of_lists_is_limited() {
         let account = account().await;
-        (0..=KEPT_FIELD_LISTS_MAX).for_each(|choice| list(&account, choice).insert(&message(1), b""));
-        assert!(!has(&list(&account, 0), 1) && has(&list(&account, 1), 1));
+        (0..=FIELD_CACHE_LISTS_MAX).for_each(|choice| list(&account, choice).insert(&message(1), b""));
+        assert!(!is_cached(&list(&account, 0), 1) && is_cached(&list(&account, 1), 1));
     }
 
     #[tokio::test(start_paused = true)]
     async fn sweeper_expires_old_lists_even_if_in_use() {
         let account = account().await;
         let (list, sweeper) = (list(&account, 0), Sweeper::new(account.store().clone()));
-        for stays in [true, false] {
+        for is_still_cached in [true, false] {
             list.insert(&message(1), b"To: b");
-            tokio::time::advance(KEPT_FIELDS_FOR / 2).await;
-            tokio::time::timeout(SWEEP_EVERY, sweeper.run()).await.unwrap_err();
-            assert_eq!(has(&list, 1), stays);
+            tokio::time::advance(FIELD_CACHE_TTL / 2).await;
+            tokio::time::timeout(SWEEP_INTERVAL, sweeper.run()).await.unwrap_err();
+            assert_eq!(is_cached(&list, 1), is_still_cached);
         }
         assert_eq!(list.cache.lock().memory_bytes, 0);
     }

@@ -14,7 +14,7 @@ pub struct LedQueues {
     store: Mailstore,
     /// Groups whose queue was empty at the last count, with the token of that count. The queue stays empty until the group
     /// applies another entry.
-    empty: Mutex<BTreeMap<GroupId, Token>>,
+    empty_at: Mutex<BTreeMap<GroupId, Token>>,
 }
 
 impl LedQueues {
@@ -22,7 +22,7 @@ impl LedQueues {
     #[must_use]
     pub fn new(store: Mailstore) -> Self {
         let empty = Mutex::default();
-        Self { store, empty }
+        Self { store, empty_at: empty }
     }
 
     /// Returns the groups whose queues may be non-empty. There may be hundreds of groups, and most have nothing queued.
@@ -35,21 +35,21 @@ impl LedQueues {
 
     /// Counts the queued deliveries in the groups that answer.
     pub async fn count(&self) -> u64 {
-        let (mut waiting, mut empty) = (0, BTreeMap::new());
+        let (mut total, mut empty) = (0, BTreeMap::new());
         for group in self.store.led_groups() {
-            if let Ok((count, reflected)) = self.store.query(group, Token::default(), CountQueue).await {
-                waiting += count;
+            if let Ok((count, token)) = self.store.query(group, Token::default(), CountQueue).await {
+                total += count;
                 if count == 0 {
-                    empty.insert(group, reflected);
+                    empty.insert(group, token);
                 }
             }
         }
-        *self.empty.lock().unwrap_or_else(PoisonError::into_inner) = empty;
-        waiting
+        *self.empty_at.lock().unwrap_or_else(PoisonError::into_inner) = empty;
+        total
     }
 
     fn is_known_empty(&self, group: GroupId) -> bool {
-        let empty = self.empty.lock().unwrap_or_else(PoisonError::into_inner);
+        let empty = self.empty_at.lock().unwrap_or_else(PoisonError::into_inner);
         let applied = self.store.client().local_applied_index(group);
         applied.is_some() && empty.get(&group).copied() == applied
     }

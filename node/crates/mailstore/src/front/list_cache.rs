@@ -6,7 +6,7 @@
 //!   queries the later changes. No invalidation is needed, because mailbox ids are never reused and an account's modseqs never
 //!   change their meaning (DESIGN P2, M4).
 //! - A mailbox has at most one list, whatever its size.
-//! - At most [`KEPT_VIEWS_MESSAGES_MAX`] messages are cached. The least recently used list is evicted first.
+//! - At most [`LIST_CACHE_MESSAGES_MAX`] messages are cached. The least recently used list is evicted first.
 //!
 //! Must not know: what a view shows its client.
 
@@ -16,7 +16,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use mail_model::{AccountId, MailboxId};
 
 use super::shared_list::SharedList;
-use crate::limits::{KEPT_VIEW_MESSAGES_MIN, KEPT_VIEWS_MESSAGES_MAX};
+use crate::limits::{LIST_CACHE_ENTRY_MESSAGES_MIN, LIST_CACHE_MESSAGES_MAX};
 
 struct CachedList {
     /// Keeps the list alive.
@@ -27,13 +27,13 @@ struct CachedList {
 
 #[derive(Default)]
 struct ListCacheState {
-    all: HashMap<(AccountId, MailboxId), Weak<SharedList>>,
-    views: HashMap<(AccountId, MailboxId), CachedList>,
+    live_lists: HashMap<(AccountId, MailboxId), Weak<SharedList>>,
+    cached_lists: HashMap<(AccountId, MailboxId), CachedList>,
     /// The total number of messages in `cached_lists`.
     messages: usize,
     /// A use counter that gives the eviction order.
-    clock: u64,
-    by_use: BTreeMap<u64, (AccountId, MailboxId)>,
+    use_counter: u64,
+    lru_order: BTreeMap<u64, (AccountId, MailboxId)>,
 }
 
 /// An LRU cache of message lists.
@@ -49,17 +49,20 @@ impl ListCache {
 
     /// Returns the list of a mailbox. A newly created list is not loaded yet.
     pub(super) fn get(&self, account: AccountId, mailbox: MailboxId) -> Arc<SharedList> {
-        let all = &mut self.lock().all;
-        all.get(&(account, mailbox)).and_then(Weak::upgrade).unwrap_or_else(|| {
-            if all.len() == all.capacity() {
-                all.retain(|_, list| list.strong_count() > 0);
-                // Otherwise a nearly full map would be scanned for every new list.
-                all.reserve(all.len());
-            }
-            let list = Arc::new(SharedList::new(mailbox));
-            all.insert((account, mailbox), Arc::downgrade(&list));
-            list
-        })
+        let live_lists = &mut self.lock().live_lists;
+        live_lists
+            .get(&(account, mailbox))
+            .and_then(Weak::upgrade)
+            .unwrap_or_else(|| {
+                if live_lists.len() == live_lists.capacity() {
+                    live_lists.retain(|_, list| list.strong_count() > 0);
+                    // Otherwise a nearly full map would be scanned for every new list.
+                    live_lists.reserve(live_lists.len());
+                }
+                let list = Arc::new(SharedList::new(mailbox));
+                live_lists.insert((account, mailbox), Arc::downgrade(&list));
+                list
+            })
     }
 
     /// Caches a list that currently has `messages` messages.
@@ -67,21 +70,21 @@ impl ListCache {
         let key = (account, list.mailbox());
         let mut state = self.lock();
         state.remove(key);
-        let messages = messages.max(KEPT_VIEW_MESSAGES_MIN);
-        if messages > KEPT_VIEWS_MESSAGES_MAX {
+        let messages = messages.max(LIST_CACHE_ENTRY_MESSAGES_MIN);
+        if messages > LIST_CACHE_MESSAGES_MAX {
             return;
         }
-        state.clock += 1;
+        state.use_counter += 1;
         state.messages += messages;
         let list = CachedList {
             _list: list.clone(),
             messages,
-            last_used: state.clock,
+            last_used: state.use_counter,
         };
-        state.by_use.insert(list.last_used, key);
-        state.views.insert(key, list);
-        while state.messages > KEPT_VIEWS_MESSAGES_MAX {
-            let Some((_, oldest)) = state.by_use.pop_first() else {
+        state.lru_order.insert(list.last_used, key);
+        state.cached_lists.insert(key, list);
+        while state.messages > LIST_CACHE_MESSAGES_MAX {
+            let Some((_, oldest)) = state.lru_order.pop_first() else {
                 break;
             };
             state.remove(oldest);
@@ -91,9 +94,9 @@ impl ListCache {
 
 impl ListCacheState {
     fn remove(&mut self, key: (AccountId, MailboxId)) {
-        if let Some(list) = self.views.remove(&key) {
+        if let Some(list) = self.cached_lists.remove(&key) {
             self.messages -= list.messages;
-            self.by_use.remove(&list.last_used);
+            self.lru_order.remove(&list.last_used);
         }
     }
 }
@@ -107,27 +110,27 @@ mod tests {
     #[test]
     fn least_recently_used_list_is_evicted() {
         let views = ListCache::default();
-        let half = KEPT_VIEWS_MESSAGES_MAX / 2;
-        let keep = |mailbox, messages| views.insert(ANN, &views.get(ANN, MailboxId(mailbox)), messages);
-        let is_kept = |mailbox| Arc::strong_count(&views.get(ANN, MailboxId(mailbox))) > 1;
-        keep(1, half);
-        keep(2, half);
-        keep(1, half);
-        keep(3, KEPT_VIEW_MESSAGES_MIN);
-        assert_eq!([1, 2, 3].map(is_kept), [true, false, true]);
-        keep(4, KEPT_VIEWS_MESSAGES_MAX + 1);
-        keep(3, 1);
-        assert_eq!([1, 3, 4].map(is_kept), [true, true, false]);
-        assert_eq!(views.lock().messages, half + KEPT_VIEW_MESSAGES_MIN);
+        let half = LIST_CACHE_MESSAGES_MAX / 2;
+        let cache = |mailbox, messages| views.insert(ANN, &views.get(ANN, MailboxId(mailbox)), messages);
+        let is_cached = |mailbox| Arc::strong_count(&views.get(ANN, MailboxId(mailbox))) > 1;
+        cache(1, half);
+        cache(2, half);
+        cache(1, half);
+        cache(3, LIST_CACHE_ENTRY_MESSAGES_MIN);
+        assert_eq!([1, 2, 3].map(is_cached), [true, false, true]);
+        cache(4, LIST_CACHE_MESSAGES_MAX + 1);
+        cache(3, 1);
+        assert_eq!([1, 3, 4].map(is_cached), [true, true, false]);
+        assert_eq!(views.lock().messages, half + LIST_CACHE_ENTRY_MESSAGES_MIN);
     }
 
     #[test]
     fn list_in_use_is_found_even_if_not_cached() {
         let views = ListCache::default();
         let list = views.get(ANN, MailboxId(1));
-        views.insert(ANN, &list, KEPT_VIEWS_MESSAGES_MAX + 1);
+        views.insert(ANN, &list, LIST_CACHE_MESSAGES_MAX + 1);
         (2..1_000).for_each(|mailbox| drop(views.get(ANN, MailboxId(mailbox))));
         assert!(Arc::ptr_eq(&list, &views.get(ANN, MailboxId(1))));
-        assert!(views.lock().all.len() < 20);
+        assert!(views.lock().live_lists.len() < 20);
     }
 }

@@ -5,28 +5,30 @@
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Pop3Counter {
     bytes: u64,
-    last: Option<u8>,
+    last_byte: Option<u8>,
 }
 
 impl Pop3Counter {
     /// The next bytes.
     pub fn push(&mut self, bytes: &[u8]) {
         self.bytes += bytes.len() as u64;
-        for at in memchr::memchr2_iter(b'\r', b'\n', bytes) {
-            let before = at.checked_sub(1).map_or(self.last, |before| Some(bytes[before]));
+        for pos in memchr::memchr2_iter(b'\r', b'\n', bytes) {
+            let previous_byte = pos
+                .checked_sub(1)
+                .map_or(self.last_byte, |previous_byte| Some(bytes[previous_byte]));
             // A CR counts as a whole CRLF, so an LF after it is already counted.
-            match (before, bytes[at]) {
+            match (previous_byte, bytes[pos]) {
                 (Some(b'\r'), b'\n') => self.bytes -= 1,
                 _ => self.bytes += 1,
             }
         }
-        self.last = bytes.last().copied().or(self.last);
+        self.last_byte = bytes.last().copied().or(self.last_byte);
     }
 
     /// Returns the size of the complete body.
     #[must_use]
     pub fn finish(self) -> u64 {
-        match self.last {
+        match self.last_byte {
             None | Some(b'\r' | b'\n') => self.bytes,
             Some(_) => self.bytes + 2,
         }

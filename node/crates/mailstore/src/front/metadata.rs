@@ -15,7 +15,7 @@ use crate::state::TOP;
 impl Account {
     /// Whether its group is known to support metadata. The other methods in this file require that.
     #[must_use]
-    pub fn has_metadata(&self) -> bool {
+    pub fn supports_metadata(&self) -> bool {
         self.store().client().level(self.group()) >= Level::METADATA
     }
 
@@ -79,8 +79,12 @@ impl Account {
         Ok(())
     }
 
-    pub(super) async fn entry_value(&self, of: MailboxId, name: &EntryName) -> Result<Option<EntryValue>, StoreError> {
-        let mut values = self.entry_values(Some(of), std::slice::from_ref(name)).await?;
+    pub(super) async fn entry_value(
+        &self,
+        mailbox: MailboxId,
+        name: &EntryName,
+    ) -> Result<Option<EntryValue>, StoreError> {
+        let mut values = self.entry_values(Some(mailbox), std::slice::from_ref(name)).await?;
         Ok(values.pop().flatten())
     }
 

@@ -59,7 +59,7 @@ pub use append::{NewMessage, PendingAppend};
 pub use body_reader::BodyReader;
 pub use body_writer::{Body, BodyWriter, Footprint};
 pub use closer::{DeliveryCloser, OpenDeliveries};
-pub use deleted::{DeletedFilter, DeletedFolder, DeletedMail, DeletedSelection, Headline, StepProgress};
+pub use deleted::{DeletedFilter, DeletedFolder, DeletedMail, DeletedSelection, SenderAndSubject, StepProgress};
 pub use deliver::{Accepted, DeliverRecipient, Deliveries, Delivery, Queued, StoredDelivery};
 pub use error::{ErrorClass, StoreError};
 pub use feed::{AccountFeed, FeedNotification};
@@ -82,10 +82,10 @@ pub use usage::Usage;
 pub use view::{Expunges, MailboxView, SelectMode};
 pub use watch::{AccountWatch, Change};
 
-use self::shared_list::{SharedList, Version};
+use self::shared_list::{ListVersion, SharedList};
 use crate::codec;
 use crate::command::{Answer, AnyCommand, EraseAccount, GroupCommand};
-use crate::limits::{CHECK_WITHIN, COMMAND_WITHIN, ERASED_ROWS, READ_WITHIN, SAVED_VIEW_MESSAGES_MIN};
+use crate::limits::{CHECK_TIMEOUT, COMMAND_TIMEOUT, ERASE_BATCH_ROWS, READ_TIMEOUT, SAVED_VIEW_MESSAGES_MIN};
 use crate::query::{AnyQuery, BodiesReport, CheckBodies, GroupQuery, MailboxInfo};
 
 /// The mail store as seen by a node that serves client sessions. Cheap to clone.
@@ -145,17 +145,17 @@ impl Mailstore {
     /// Creates a mail store on top of a group client.
     #[must_use]
     pub fn new(client: Arc<dyn GroupClient>) -> Self {
-        Self::with(client, None)
+        Self::from_parts(client, None)
     }
 
     /// Like [`Mailstore::new`], with a cache directory that speeds up opening large mailboxes after a restart. No data is lost if
     /// that directory is lost.
     #[must_use]
-    pub fn with_views_in(dir: PathBuf, client: Arc<dyn GroupClient>) -> Self {
-        Self::with(client, Some(Arc::new(saved_views::SavedViews::new(dir))))
+    pub fn with_view_cache_dir(dir: PathBuf, client: Arc<dyn GroupClient>) -> Self {
+        Self::from_parts(client, Some(Arc::new(saved_views::SavedViews::new(dir))))
     }
 
-    fn with(client: Arc<dyn GroupClient>, saved_views: Option<Arc<saved_views::SavedViews>>) -> Self {
+    fn from_parts(client: Arc<dyn GroupClient>, saved_views: Option<Arc<saved_views::SavedViews>>) -> Self {
         let inner = Inner {
             client,
             accounts: Mutex::default(),
@@ -172,8 +172,8 @@ impl Mailstore {
     #[must_use]
     pub fn account(&self, id: AccountId, group: GroupId) -> Account {
         let mut accounts = self.inner.accounts.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = accounts.get(&id).and_then(Weak::upgrade);
-        let shared = known.filter(|shared| shared.group == group).unwrap_or_else(|| {
+        let existing = accounts.get(&id).and_then(Weak::upgrade);
+        let shared = existing.filter(|shared| shared.group == group).unwrap_or_else(|| {
             if accounts.len() == accounts.capacity() {
                 accounts.retain(|_, shared| shared.strong_count() > 0);
             }
@@ -195,7 +195,7 @@ impl Mailstore {
     }
 
     /// Loads a mailbox's message list from the disk cache.
-    async fn saved_view(&self, account: AccountId, mailbox: &MailboxInfo) -> Option<Version> {
+    async fn saved_view(&self, account: AccountId, mailbox: &MailboxInfo) -> Option<ListVersion> {
         let is_large = mailbox.messages as usize >= SAVED_VIEW_MESSAGES_MIN;
         let saved = self.inner.saved_views.as_ref().filter(|_| is_large)?;
         saved.load(account, mailbox.id).await
@@ -222,14 +222,14 @@ impl Mailstore {
         blob: Option<Bytes>,
         timeout: Duration,
     ) -> Result<(C::Reply, Token), StoreError> {
-        let any: AnyCommand = command.into();
-        if any.stores_wildcards() && self.client().level(group) < any.level() {
-            return Err(StoreError::WildcardsTooEarly);
+        let any_command: AnyCommand = command.into();
+        if any_command.stores_wildcards() && self.client().level(group) < any_command.level() {
+            return Err(StoreError::WildcardsNotEnabled);
         }
         let command = Command {
-            payload: Bytes::from(codec::encode(&any)),
+            payload: Bytes::from(codec::encode(&any_command)),
             blob,
-            level: any.level(),
+            level: any_command.level(),
         };
         let applied = self.client().propose(group, command, timeout).await?;
         let token = Token(applied.index.0);
@@ -252,8 +252,8 @@ impl Mailstore {
     /// # Errors
     /// See [`StoreError`].
     pub async fn erase_batch(&self, account: AccountId, group: GroupId) -> Result<bool, StoreError> {
-        let rows = ERASED_ROWS;
-        let step = self.run(group, EraseAccount { account, rows }, None, COMMAND_WITHIN);
+        let rows = ERASE_BATCH_ROWS;
+        let step = self.run(group, EraseAccount { account, rows }, None, COMMAND_TIMEOUT);
         Ok(step.await?.0)
     }
 
@@ -267,8 +267,8 @@ impl Mailstore {
 
     /// A check reads many rows, so it has a longer timeout than other queries.
     async fn check<Q: GroupQuery>(&self, group: GroupId, query: Q) -> Result<Q::Reply, StoreError> {
-        let latest = self.client().read_index(group, READ_WITHIN).await?;
-        let (report, _) = self.query_with_timeout(group, latest, query, CHECK_WITHIN).await?;
+        let latest = self.client().read_index(group, READ_TIMEOUT).await?;
+        let (report, _) = self.query_with_timeout(group, latest, query, CHECK_TIMEOUT).await?;
         Ok(report)
     }
 
@@ -276,22 +276,22 @@ impl Mailstore {
     async fn query<Q: GroupQuery>(
         &self,
         group: GroupId,
-        at_least: Token,
+        min_token: Token,
         query: Q,
     ) -> Result<(Q::Reply, Token), StoreError> {
-        self.query_with_timeout(group, at_least, query, READ_WITHIN).await
+        self.query_with_timeout(group, min_token, query, READ_TIMEOUT).await
     }
 
     async fn query_with_timeout<Q: GroupQuery>(
         &self,
         group: GroupId,
-        at_least: Token,
+        min_token: Token,
         query: Q,
         timeout: Duration,
     ) -> Result<(Q::Reply, Token), StoreError> {
-        let any: AnyQuery = query.into();
-        let request = Bytes::from(codec::encode(&any));
-        let answer = self.client().query(group, at_least, request, timeout).await?;
+        let any_query: AnyQuery = query.into();
+        let request = Bytes::from(codec::encode(&any_query));
+        let answer = self.client().query(group, min_token, request, timeout).await?;
         match codec::decode::<Answer<Q::Reply>>("reply to a query", &answer.reply)? {
             Answer::Done(reply) => Ok((reply, answer.token)),
             Answer::Rejected(rejection) => Err(rejection.into()),

@@ -19,7 +19,7 @@ use crate::command::{
 };
 use crate::event::OUTBOUND_TOPIC;
 use crate::id::{DeliveryKey, SenderToken};
-use crate::limits::{ALLOWANCE_DAY_MS, DIRECT_WITHIN, OUTBOUND_ROWS_PER_COMMAND, READ_WITHIN};
+use crate::limits::{ALLOWANCE_DAY_MS, DIRECT_DELIVERY_TIMEOUT, OUTBOUND_ROWS_PER_COMMAND, READ_TIMEOUT};
 use crate::query::{
     GetBody, GetOutbound, GetOutboundSummary, GetStoredSender, GroupQuery, ListOutbound, OutboundEntry,
 };
@@ -45,11 +45,11 @@ impl Mailstore {
     /// The outbound queue of a group.
     #[must_use]
     pub fn outbound(&self, group: GroupId) -> OutboundQueue {
-        let (store, seen) = (self.clone(), Arc::default());
+        let (store, latest_token) = (self.clone(), Arc::default());
         OutboundQueue {
             store,
             group,
-            latest_token: seen,
+            latest_token,
         }
     }
 
@@ -57,7 +57,7 @@ impl Mailstore {
     #[must_use]
     pub fn outbound_groups(&self) -> Vec<GroupId> {
         let mut groups = self.client().mail_groups();
-        groups.retain(|group| self.client().level(*group) >= Level::MAIL_OUT);
+        groups.retain(|group| self.client().level(*group) >= Level::OUTBOUND_MAIL);
         groups
     }
 
@@ -66,12 +66,13 @@ impl Mailstore {
     /// # Errors
     /// Fails if no group has the sender and at least one group did not answer.
     pub async fn stored_sender(&self, token: SenderToken) -> Result<Option<Mailbox>, StoreError> {
-        let ask = |queue: OutboundQueue| async move {
+        let query_queue = |queue: OutboundQueue| async move {
             queue.catch_up().await?;
             queue.query(GetStoredSender { token }).await
         };
         let queues = self.outbound_groups().into_iter().map(|group| self.outbound(group));
-        let mut answers = FuturesUnordered::from_iter(queues.filter(OutboundQueue::supports_forwarding).map(ask));
+        let mut answers =
+            FuturesUnordered::from_iter(queues.filter(OutboundQueue::supports_forwarding).map(query_queue));
         let mut outcome = Ok(None);
         while let Some(answer) = answers.next().await {
             match answer {
@@ -93,7 +94,7 @@ impl OutboundQueue {
 
     /// Whether this node leads that group now.
     #[must_use]
-    pub fn is_led_here(&self) -> bool {
+    pub fn is_led_locally(&self) -> bool {
         self.store.client().leads(self.group)
     }
 
@@ -108,7 +109,7 @@ impl OutboundQueue {
     /// # Errors
     /// See [`StoreError`].
     pub async fn catch_up(&self) -> Result<(), StoreError> {
-        let latest = self.store.client().read_index(self.group, READ_WITHIN).await?;
+        let latest = self.store.client().read_index(self.group, READ_TIMEOUT).await?;
         self.latest_token.fetch_max(latest.0, Ordering::AcqRel);
         Ok(())
     }
@@ -125,7 +126,7 @@ impl OutboundQueue {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn follow(&self) -> Result<OutboundFeed, StoreError> {
+    pub async fn subscribe(&self) -> Result<OutboundFeed, StoreError> {
         let feed = self.store.client().subscribe(self.group, OUTBOUND_TOPIC);
         self.catch_up().await?;
         let (summary, as_of) = self.query(GetOutboundSummary).await?;
@@ -153,10 +154,10 @@ impl OutboundQueue {
     ///
     /// # Errors
     /// See [`StoreError`]. Earlier rows may be changed.
-    pub async fn change(&self, change: OutboundChange, names: &[OutboundRowId]) -> Result<Vec<bool>, StoreError> {
-        let mut applied = Vec::with_capacity(names.len());
-        for names in names.chunks(OUTBOUND_ROWS_PER_COMMAND).map(<[_]>::to_vec) {
-            applied.extend(self.run(ChangeOutbound { change, ids: names }).await?.0);
+    pub async fn change(&self, change: OutboundChange, ids: &[OutboundRowId]) -> Result<Vec<bool>, StoreError> {
+        let mut applied = Vec::with_capacity(ids.len());
+        for ids in ids.chunks(OUTBOUND_ROWS_PER_COMMAND).map(<[_]>::to_vec) {
+            applied.extend(self.run(ChangeOutbound { change, ids }).await?.0);
         }
         Ok(applied)
     }
@@ -172,11 +173,11 @@ impl OutboundQueue {
     ) -> Result<(LogIndex, Vec<OutboundEntry>), StoreError> {
         let (claimed, token) = self.run(claim).await?;
         feed.update(token, claimed.summary);
-        let (entry, mut names) = (LogIndex(token.0), claimed.ids);
-        let mut entries = Vec::with_capacity(names.len());
-        while !names.is_empty() {
-            let (page, _) = self.query(GetOutbound { ids: names.clone() }).await?;
-            names.drain(..page.len().clamp(1, names.len()));
+        let (entry, mut ids) = (LogIndex(token.0), claimed.ids);
+        let mut entries = Vec::with_capacity(ids.len());
+        while !ids.is_empty() {
+            let (page, _) = self.query(GetOutbound { ids: ids.clone() }).await?;
+            ids.drain(..page.len().clamp(1, ids.len()));
             entries.extend(page.into_iter().flatten());
         }
         entries.retain(|found| found.row.claim.is_some_and(|claim| claim.entry == entry));
@@ -218,14 +219,17 @@ impl OutboundQueue {
     }
 
     pub(super) async fn run<C: GroupCommand>(&self, command: C) -> Result<(C::Reply, Token), StoreError> {
-        let (reply, token) = self.store.run(self.group, command, None, DIRECT_WITHIN).await?;
+        let (reply, token) = self
+            .store
+            .run(self.group, command, None, DIRECT_DELIVERY_TIMEOUT)
+            .await?;
         self.latest_token.fetch_max(token.0, Ordering::AcqRel);
         Ok((reply, token))
     }
 
     pub(super) async fn query<Q: GroupQuery>(&self, query: Q) -> Result<(Q::Reply, Token), StoreError> {
-        let seen = Token(self.latest_token.load(Ordering::Acquire));
-        self.store.query(self.group, seen, query).await
+        let min_token = Token(self.latest_token.load(Ordering::Acquire));
+        self.store.query(self.group, min_token, query).await
     }
 }
 
@@ -264,15 +268,15 @@ impl OutboundFeed {
 impl OutboundEntry {
     /// Returns the delivery key of a DSN about this row's message. `discriminator` distinguishes several DSNs about one message.
     #[must_use]
-    pub fn dsn_key(&self, mark: &str) -> DeliveryKey {
-        let queued = self.name.queued_ms.to_be_bytes();
-        key_of(&[b"outbound", &queued, &self.name.delivery.0, mark.as_bytes()])
+    pub fn dsn_key(&self, discriminator: &str) -> DeliveryKey {
+        let queued = self.id.queued_ms.to_be_bytes();
+        key_of(&[b"outbound", &queued, &self.id.delivery.0, discriminator.as_bytes()])
     }
 
     /// The delivery key of a single notification about all mail that its originator queued on the same day.
     #[must_use]
     pub fn daily_key(&self) -> DeliveryKey {
-        let day = (self.name.queued_ms / ALLOWANCE_DAY_MS).to_be_bytes();
+        let day = (self.id.queued_ms / ALLOWANCE_DAY_MS).to_be_bytes();
         key_of(&[
             b"outbound daily",
             &day,

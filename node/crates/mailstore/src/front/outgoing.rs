@@ -7,9 +7,9 @@ use mail_model::{AccountId, GroupId, LogIndex};
 use super::deliver::{GroupAttempt, message_hasher};
 use super::queued::key_of;
 use super::{Accepted, Body, Delivery, GeneratedMessage, Mailstore, OpenDeliveries, StoreError};
-use crate::command::{CloseScope, ClosedDelivery, EnqueueOutbound, Enqueued, OutgoingTo, RecipientSelection};
+use crate::command::{CloseScope, ClosedDelivery, EnqueueOutbound, Enqueued, RecipientSelection, RemoteRecipient};
 use crate::id::{DeliveryId, DeliveryKey};
-use crate::limits::{DIRECT_WITHIN, ENQUEUE_WITHIN, PATH_BYTES_MAX};
+use crate::limits::{DIRECT_DELIVERY_TIMEOUT, ENQUEUE_TIMEOUT, PATH_BYTES_MAX};
 use crate::record::{LocalCopy, OutboundEnvelope, StoredSender};
 use crate::state::Allowance;
 
@@ -25,7 +25,7 @@ pub struct Outgoing {
     /// What all recipients have in common.
     pub envelope: OutboundEnvelope,
     /// At least one, at most [`crate::limits::OUTBOUND_RECIPIENTS_MAX`]. A recipient that is listed twice gets the message once.
-    pub recipients: Vec<OutgoingTo>,
+    pub recipients: Vec<RemoteRecipient>,
     /// The charge against the originator's rate limit, if any.
     pub allowance: Option<Allowance>,
     /// The sender behind the reverse path, if that is a short SRS address.
@@ -41,9 +41,9 @@ pub struct GeneratedOutgoing {
     /// What all recipients have in common.
     pub envelope: OutboundEnvelope,
     /// At least one.
-    pub recipients: Vec<OutgoingTo>,
+    pub recipients: Vec<RemoteRecipient>,
     /// See [`EnqueueOutbound::bounce_for`].
-    pub bounces: Option<RecipientSelection>,
+    pub bounce_for: Option<RecipientSelection>,
 }
 
 impl Outgoing {
@@ -56,14 +56,14 @@ impl Outgoing {
         outgoing
     }
 
-    fn needs_forwarding(&self) -> bool {
+    fn needs_forwarding_level(&self) -> bool {
         self.stored_sender.is_some() || self.recipients.iter().any(|to| to.forwarded.is_some())
     }
 
     /// Derives each recipient's key for duplicate detection (DESIGN M14).
     fn keys(&self, body: &Body, delivery: &Delivery) -> Vec<DeliveryKey> {
         let base_hasher = message_hasher(body, delivery.sender.as_deref().unwrap_or_default());
-        let key = |to: &OutgoingTo| {
+        let key = |to: &RemoteRecipient| {
             let (mut key, mut hasher) = ([0; 16], base_hasher.clone());
             let path = format!("elsewhere <{}>", to.mailbox);
             hasher.update(path.as_bytes()).finalize_xof().fill(&mut key);
@@ -92,22 +92,22 @@ impl Mailstore {
         }
         // A copy that is queued for a mailbox may never arrive.
         let mut answers = attempts.iter().flat_map(|attempt| &attempt.results);
-        let are_placed = answers.all(|answer| matches!(answer, Ok(Accepted::Placed(_))));
-        let without_copies = (!are_placed).then(|| outgoing.without_copies());
+        let are_all_stored = answers.all(|answer| matches!(answer, Ok(Accepted::Stored(_))));
+        let without_copies = (!are_all_stored).then(|| outgoing.without_copies());
         let outgoing = without_copies.as_ref().unwrap_or(outgoing);
         let keys = outgoing.keys(body, delivery);
         let enqueue = |group, timeout| {
             let attempt = attempts.iter().find(|attempt| attempt.group == group);
-            let stored = attempt.and_then(|attempt| attempt.stored);
+            let stored = attempt.and_then(|attempt| attempt.stored_body);
             self.enqueue_outbound(group, (body, stored), delivery, (outgoing, &keys), timeout)
         };
-        let (group, enqueued) = match enqueue(outgoing.group, DIRECT_WITHIN).await {
+        let (group, enqueued) = match enqueue(outgoing.group, DIRECT_DELIVERY_TIMEOUT).await {
             Ok(enqueued) => (outgoing.group, enqueued),
             Err(error @ (StoreError::Unavailable(_) | StoreError::Uncertain(_) | StoreError::NoSpace(_))) => {
-                let other = self
+                let failover = self
                     .failover_group(outgoing, body, attempts)
                     .ok_or_else(|| error.clone())?;
-                (other, enqueue(other, ENQUEUE_WITHIN).await.map_err(|_| error)?)
+                (failover, enqueue(failover, ENQUEUE_TIMEOUT).await.map_err(|_| error)?)
             }
             Err(error) => return Err(error),
         };
@@ -128,9 +128,9 @@ impl Mailstore {
     /// Picks a failover group that can get the body and probably has a quorum: it has just answered, or this node leads it.
     fn failover_group(&self, outgoing: &Outgoing, body: &Body, attempts: &[GroupAttempt<'_>]) -> Option<GroupId> {
         let answered = attempts.iter().filter(|attempt| attempt.has_answered);
-        let likely = answered.map(|attempt| attempt.group).chain(self.led_groups());
-        let mut groups = likely.chain(self.client().mail_groups());
-        let has_level = |group| !outgoing.needs_forwarding() || self.outbound(group).supports_forwarding();
+        let likely_available = answered.map(|attempt| attempt.group).chain(self.led_groups());
+        let mut groups = likely_available.chain(self.client().mail_groups());
+        let has_level = |group| !outgoing.needs_forwarding_level() || self.outbound(group).supports_forwarding();
         groups.find(|group| *group != outgoing.group && has_level(*group) && body.source(*group).is_ok())
     }
 
@@ -142,8 +142,8 @@ impl Mailstore {
         (outgoing, keys): (&Outgoing, &[DeliveryKey]),
         timeout: Duration,
     ) -> Result<Enqueued, StoreError> {
-        let names: Vec<_> = keys.iter().map(|key| (NO_ACCOUNT, *key)).collect();
-        self.flush_matching_closes(group, &names, timeout).await?;
+        let recipient_keys: Vec<_> = keys.iter().map(|key| (NO_ACCOUNT, *key)).collect();
+        self.flush_matching_closes(group, &recipient_keys, timeout).await?;
         let (source, blob) = body.source_or(stored, group)?;
         let command = EnqueueOutbound {
             source,
@@ -155,7 +155,7 @@ impl Mailstore {
             recipients: outgoing.recipients.iter().cloned().zip(keys.iter().copied()).collect(),
             allowance: outgoing.allowance,
             stored_sender: outgoing.stored_sender.clone(),
-            bounces: None,
+            bounce_for: None,
         };
         Ok(self.run(group, command, blob, timeout).await?.0)
     }
@@ -173,7 +173,7 @@ impl Mailstore {
         let mut writer = self.body_writer([group]);
         writer.push(message.bytes).await?;
         let (source, blob) = writer.finish().await?.source(group)?;
-        let keyed = |to: OutgoingTo| {
+        let keyed = |to: RemoteRecipient| {
             let key = key_of(&[&message.key.0, to.mailbox.to_string().as_bytes()]);
             (to, key)
         };
@@ -187,8 +187,8 @@ impl Mailstore {
             recipients: outgoing.recipients.into_iter().map(keyed).collect(),
             allowance: None,
             stored_sender: None,
-            bounces: outgoing.bounces,
+            bounce_for: outgoing.bounce_for,
         };
-        self.run(group, command, blob, DIRECT_WITHIN).await.map(drop)
+        self.run(group, command, blob, DIRECT_DELIVERY_TIMEOUT).await.map(drop)
     }
 }

@@ -6,8 +6,8 @@ use mail_model::LogIndex;
 
 use super::deliver::{GroupAttempt, KeyedRecipient};
 use super::{Accepted, Body, Delivery, Mailstore, Queued, StoreError};
-use crate::command::{Enqueue, EnqueueFor};
-use crate::limits::{ENQUEUE_WITHIN, PATH_BYTES_MAX, RECIPIENTS_PER_COMMAND, SOURCES_TRIED};
+use crate::command::{Enqueue, QueuedRecipient};
+use crate::limits::{ENQUEUE_GROUPS_MAX, ENQUEUE_TIMEOUT, PATH_BYTES_MAX, RECIPIENTS_PER_COMMAND};
 use crate::rejection::Rejection;
 
 /// Whether a group was unreachable, so that its recipients can only be queued.
@@ -33,21 +33,22 @@ impl Mailstore {
             return;
         }
         // No command was sent to a group whose recipients are all over quota.
-        let is_unasked = |attempt: &GroupAttempt<'_>| attempt.recipients.iter().all(|keyed| !keyed.to.has_free_quota);
-        let may_hold = |attempt: &GroupAttempt<'_>| has_remote_alias_members && is_unasked(attempt);
+        let was_skipped =
+            |attempt: &GroupAttempt<'_>| attempt.recipients.iter().all(|keyed| !keyed.recipient.has_free_quota);
+        let can_hold_queue = |attempt: &GroupAttempt<'_>| has_remote_alias_members && was_skipped(attempt);
         let mut sources: Vec<_> = attempts
             .iter()
             .enumerate()
-            .filter(|(_, attempt)| attempt.has_answered || may_hold(attempt))
+            .filter(|(_, attempt)| attempt.has_answered || can_hold_queue(attempt))
             .collect();
         // Prefer a group that has stored the body, so that it need not be sent again.
-        sources.sort_by_key(|(_, attempt)| (attempt.stored.is_none(), !attempt.has_answered));
-        let waiting: Vec<_> = attempts.iter().flat_map(failed_recipients).collect();
-        let mut used = None;
-        for (at, source) in sources.into_iter().take(SOURCES_TRIED) {
-            match self.enqueue(body, delivery, sender, source, &waiting).await {
+        sources.sort_by_key(|(_, attempt)| (attempt.stored_body.is_none(), !attempt.has_answered));
+        let recipients_to_queue: Vec<_> = attempts.iter().flat_map(failed_recipients).collect();
+        let mut chosen_source = None;
+        for (attempt_index, source) in sources.into_iter().take(ENQUEUE_GROUPS_MAX) {
+            match self.enqueue(body, delivery, sender, source, &recipients_to_queue).await {
                 Ok(stored) => {
-                    used = Some((at, stored));
+                    chosen_source = Some((attempt_index, stored));
                     break;
                 }
                 Err(error) => {
@@ -55,9 +56,9 @@ impl Mailstore {
                 }
             }
         }
-        if let Some((at, stored)) = used {
-            attempts[at].stored = stored;
-            let (source, delivery) = (attempts[at].group, delivery.id);
+        if let Some((attempt_index, stored)) = chosen_source {
+            attempts[attempt_index].stored_body = stored;
+            let (source, delivery) = (attempts[attempt_index].group, delivery.id);
             mark_queued(attempts, Queued { source, delivery });
         }
     }
@@ -69,23 +70,27 @@ impl Mailstore {
         delivery: &Delivery,
         sender: &str,
         source: &GroupAttempt<'_>,
-        waiting: &[(&KeyedRecipient<'_>, bool)],
+        recipients_to_queue: &[(&KeyedRecipient<'_>, bool)],
     ) -> Result<Option<LogIndex>, StoreError> {
-        let names: Vec<_> = waiting.iter().filter_map(|(keyed, _)| keyed.recipient_key()).collect();
-        self.flush_matching_closes(source.group, &names, ENQUEUE_WITHIN).await?;
-        let mut stored = source.stored;
-        for chunk in waiting.chunks(RECIPIENTS_PER_COMMAND) {
+        let recipient_keys: Vec<_> = recipients_to_queue
+            .iter()
+            .filter_map(|(keyed, _)| keyed.recipient_key())
+            .collect();
+        self.flush_matching_closes(source.group, &recipient_keys, ENQUEUE_TIMEOUT)
+            .await?;
+        let mut stored = source.stored_body;
+        for chunk in recipients_to_queue.chunks(RECIPIENTS_PER_COMMAND) {
             let (body_source, blob) = body.source_or(stored, source.group)?;
-            let to = |(keyed, enforces_quota): &(&KeyedRecipient<'_>, bool)| {
-                Some(EnqueueFor {
-                    account: keyed.to.account,
-                    group: keyed.to.group,
-                    prefix: keyed.to.prefix.clone(),
+            let to_queued_recipient = |(keyed, enforces_quota): &(&KeyedRecipient<'_>, bool)| {
+                Some(QueuedRecipient {
+                    account: keyed.recipient.account,
+                    group: keyed.recipient.group,
+                    prefix: keyed.recipient.prefix.clone(),
                     key: keyed.key?,
-                    recipient: keyed.to.path.clone(),
+                    recipient: keyed.recipient.path.clone(),
                     enforces_quota: *enforces_quota,
-                    requested_dsn: keyed.to.requested_dsn.clone(),
-                    is_junk: keyed.to.is_junk,
+                    requested_dsn: keyed.recipient.requested_dsn.clone(),
+                    is_junk: keyed.recipient.is_junk,
                 })
             };
             let command = Enqueue {
@@ -94,17 +99,17 @@ impl Mailstore {
                 delivery: delivery.id,
                 sender: sender.to_owned(),
                 message_id: delivery.message_id.clone().filter(|id| id.len() <= PATH_BYTES_MAX),
-                recipients: chunk.iter().filter_map(to).collect(),
+                recipients: chunk.iter().filter_map(to_queued_recipient).collect(),
                 received_ms: delivery.received_ms,
             };
-            let (body, _) = self.run(source.group, command, blob, ENQUEUE_WITHIN).await?;
+            let (body, _) = self.run(source.group, command, blob, ENQUEUE_TIMEOUT).await?;
             stored = stored.or(body);
         }
         Ok(stored)
     }
 }
 
-fn is_full(error: &StoreError) -> bool {
+fn is_over_quota(error: &StoreError) -> bool {
     error.rejection() == Some(Rejection::OverQuota)
 }
 
@@ -114,19 +119,21 @@ fn can_queue_all(attempts: &[GroupAttempt<'_>], may_queue: bool, has_remote_alia
     let answers = || attempts.iter().flat_map(|attempt| &attempt.results);
     let any_accepted = answers().any(Result::is_ok);
     // A client that must resend everything may change the message, and the other recipients would then get it twice.
-    let can_wait = |error: &StoreError| match error {
+    let can_queue = |error: &StoreError| match error {
         StoreError::NoSpace(_) => may_queue && any_accepted,
-        error => may_queue && is_unreachable(error) || (any_accepted || has_remote_alias_members) && is_full(error),
+        error => {
+            may_queue && is_unreachable(error) || (any_accepted || has_remote_alias_members) && is_over_quota(error)
+        }
     };
     let mut failed = answers().filter_map(|answer| answer.as_ref().err()).peekable();
     let up_to_date = attempts.iter().all(|attempt| attempt.is_up_to_date);
-    failed.peek().is_some() && up_to_date && failed.all(can_wait)
+    failed.peek().is_some() && up_to_date && failed.all(can_queue)
 }
 
 /// Returns the failed recipients of an attempt, each with whether it is over quota.
 fn failed_recipients<'a, 'r>(attempt: &'a GroupAttempt<'r>) -> impl Iterator<Item = (&'a KeyedRecipient<'r>, bool)> {
-    let both = attempt.recipients.iter().zip(&attempt.results);
-    both.filter_map(|(to, answer)| Some((to, is_full(answer.as_ref().err()?))))
+    let results = attempt.recipients.iter().zip(&attempt.results);
+    results.filter_map(|(to, answer)| Some((to, is_over_quota(answer.as_ref().err()?))))
 }
 
 /// Marks the failed recipients as queued.

@@ -15,14 +15,14 @@ use super::deliver::delivery_result;
 use super::{Body, BodyReader, BodyWriter, Mailstore, OutboundQueue, StoreError, StoredDelivery};
 use crate::command::{CompleteQueued, CrossGroupDelivery, Deliver, DeliverTo, QueueEntryId, Retry, RetryQueued};
 use crate::id::{DeliveryId, DeliveryKey, IdSeed};
-use crate::limits::{COMMAND_WITHIN, DIRECT_WITHIN, READ_WITHIN, RECIPIENTS_PER_COMMAND};
+use crate::limits::{COMMAND_TIMEOUT, DIRECT_DELIVERY_TIMEOUT, READ_TIMEOUT, RECIPIENTS_PER_COMMAND};
 use crate::query::{GetBody, GetQueue};
 use crate::record::{QueuedRow, Undeliverable};
 
 /// A delivery that waits in the queue of a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct QueuedDelivery {
-    name: QueueEntryId,
+    id: QueueEntryId,
     row: QueuedRow,
 }
 
@@ -30,7 +30,7 @@ impl QueuedDelivery {
     /// The id of the delivery's transaction, as shown in trace headers and replies: 32 hexadecimal digits.
     #[must_use]
     pub fn id_text(&self) -> String {
-        self.name.delivery.to_string()
+        self.id.delivery.to_string()
     }
 
     /// The stored row, with the envelope, the number of attempts and the timestamps.
@@ -42,7 +42,7 @@ impl QueuedDelivery {
     /// The delivery key of its final DSN.
     #[must_use]
     pub fn dsn_key(&self) -> DeliveryKey {
-        key_of(&[b"notice", &self.name.key.0, &self.name.delivery.0])
+        key_of(&[b"notice", &self.id.key.0, &self.id.delivery.0])
     }
 
     /// The delivery key of a single notification about all deliveries that were queued on the same day.
@@ -88,21 +88,24 @@ struct BatchKey {
 impl<'q> QueueBatch<'q> {
     /// Splits a page of a queue into batches.
     #[must_use]
-    pub fn all_of(page: &'q [QueuedDelivery]) -> Vec<Self> {
+    pub fn split_page(page: &'q [QueuedDelivery]) -> Vec<Self> {
         let mut batches: BTreeMap<BatchKey, Vec<&QueuedDelivery>> = BTreeMap::new();
         for delivery in page {
-            let name = BatchKey {
+            let batch_key = BatchKey {
                 target: delivery.row.group,
                 body: delivery.row.body,
-                delivery: delivery.name.delivery,
+                delivery: delivery.id.delivery,
                 acknowledged_ms: delivery.row.acknowledged_ms,
                 enforces_quota: delivery.row.enforces_quota,
             };
-            batches.entry(name).or_default().push(delivery);
+            batches.entry(batch_key).or_default().push(delivery);
         }
-        let chunks = batches.into_iter().flat_map(|(name, deliveries)| {
+        let chunks = batches.into_iter().flat_map(|(batch_key, deliveries)| {
             let chunks = deliveries.chunks(RECIPIENTS_PER_COMMAND).map(<[_]>::to_vec);
-            let batches = chunks.map(|deliveries| Self { key: name, deliveries });
+            let batches = chunks.map(|deliveries| Self {
+                key: batch_key,
+                deliveries,
+            });
             batches.collect::<Vec<_>>()
         });
         chunks.collect()
@@ -150,8 +153,8 @@ impl GroupQueue {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn due(&self, by_ms: u64) -> Result<Vec<QueuedDelivery>, StoreError> {
-        let query = GetQueue { by_ms, after: None };
+    pub async fn due(&self, due_by_ms: u64) -> Result<Vec<QueuedDelivery>, StoreError> {
+        let query = GetQueue { due_by_ms, after: None };
         self.store.queue_page(self.group, self.latest_token, query).await
     }
 
@@ -160,8 +163,11 @@ impl GroupQueue {
     /// # Errors
     /// See [`StoreError`].
     pub async fn page(&self, after: Option<&QueuedDelivery>) -> Result<Vec<QueuedDelivery>, StoreError> {
-        let after = after.map(|last| (last.row.next_ms, last.name));
-        let query = GetQueue { by_ms: u64::MAX, after };
+        let after = after.map(|last| (last.row.next_attempt_ms, last.id));
+        let query = GetQueue {
+            due_by_ms: u64::MAX,
+            after,
+        };
         self.store.queue_page(self.group, self.latest_token, query).await
     }
 
@@ -170,7 +176,7 @@ impl GroupQueue {
     /// # Errors
     /// See [`StoreError`].
     pub async fn catch_up(&mut self) -> Result<(), StoreError> {
-        let latest = self.store.client().read_index(self.group, READ_WITHIN).await?;
+        let latest = self.store.client().read_index(self.group, READ_TIMEOUT).await?;
         self.latest_token = self.latest_token.max(latest);
         Ok(())
     }
@@ -186,16 +192,16 @@ impl GroupQueue {
         let BatchKey { target, body, .. } = batch.key;
         let mut reader = self.body(body).await.map_err(BatchError::Source)?;
         let is_utf8 = Received::protocol_in(&first.row.prefix).is_some_and(Received::is_utf8);
-        let body = copy(&mut reader, self.store.body_writer([target]).with_utf8(is_utf8)).await?;
-        let to = |delivery: &&QueuedDelivery| DeliverTo {
+        let body = copy_body(&mut reader, self.store.body_writer([target]).with_utf8(is_utf8)).await?;
+        let to_recipient = |delivery: &&QueuedDelivery| DeliverTo {
             account: delivery.row.account,
             prefix: delivery.row.prefix.clone(),
-            key: Some(delivery.name.key),
+            key: Some(delivery.id.key),
             downgraded_size: body.downgraded_size(&delivery.row.prefix),
             is_junk: delivery.row.is_junk,
         };
-        let recipients: Vec<_> = batch.deliveries.iter().map(to).collect();
-        let from = QueuedTransaction {
+        let recipients: Vec<_> = batch.deliveries.iter().map(to_recipient).collect();
+        let transaction = QueuedTransaction {
             delivery: batch.key.delivery,
             acknowledged_ms: batch.key.acknowledged_ms,
             enforces_quota: batch.key.enforces_quota,
@@ -203,7 +209,7 @@ impl GroupQueue {
             received_ms: first.row.received_ms,
             recipients: &recipients,
         };
-        let delivered = self.store.deliver_from_queue(target, &body, &from).await;
+        let delivered = self.store.deliver_from_queue(target, &body, &transaction).await;
         delivered.map_err(BatchError::Target)
     }
 
@@ -224,13 +230,13 @@ impl GroupQueue {
             return Ok(());
         }
         let retry = |(delivery, group): &(&QueuedDelivery, GroupId)| Retry {
-            name: delivery.name,
+            id: delivery.id,
             attempts: delivery.row.attempts,
             group: *group,
         };
         let retries = deliveries.iter().map(retry).collect();
         let command = RetryQueued { retries };
-        let (_, token) = self.store.run(self.group, command, None, COMMAND_WITHIN).await?;
+        let (_, token) = self.store.run(self.group, command, None, COMMAND_TIMEOUT).await?;
         self.latest_token = self.latest_token.max(token);
         Ok(())
     }
@@ -243,9 +249,9 @@ impl GroupQueue {
         if deliveries.is_empty() {
             return Ok(());
         }
-        let done = deliveries.iter().map(|delivery| delivery.name).collect();
-        let command = CompleteQueued { done };
-        let (_, token) = self.store.run(self.group, command, None, COMMAND_WITHIN).await?;
+        let ids = deliveries.iter().map(|delivery| delivery.id).collect();
+        let command = CompleteQueued { ids };
+        let (_, token) = self.store.run(self.group, command, None, COMMAND_TIMEOUT).await?;
         self.latest_token = self.latest_token.max(token);
         Ok(())
     }
@@ -294,11 +300,11 @@ impl Mailstore {
     /// Returns a handle to a group's queue.
     #[must_use]
     pub fn queue(&self, group: GroupId) -> GroupQueue {
-        let (store, seen) = (self.clone(), Token::default());
+        let (store, latest_token) = (self.clone(), Token::default());
         GroupQueue {
             store,
             group,
-            latest_token: seen,
+            latest_token,
         }
     }
 
@@ -313,21 +319,28 @@ impl Mailstore {
         by_ms: u64,
         after: Option<&QueuedDelivery>,
     ) -> Result<Vec<QueuedDelivery>, StoreError> {
-        let after = after.map(|last| (last.row.next_ms, last.name));
-        self.queue_page(group, Token::default(), GetQueue { by_ms, after })
-            .await
+        let after = after.map(|last| (last.row.next_attempt_ms, last.id));
+        self.queue_page(
+            group,
+            Token::default(),
+            GetQueue {
+                due_by_ms: by_ms,
+                after,
+            },
+        )
+        .await
     }
 
     /// Returns a page that reflects the log at least up to `min_token`.
     async fn queue_page(
         &self,
         group: GroupId,
-        at_least: Token,
+        min_token: Token,
         query: GetQueue,
     ) -> Result<Vec<QueuedDelivery>, StoreError> {
-        let (page, _) = self.query(group, at_least, query).await?;
+        let (page, _) = self.query(group, min_token, query).await?;
         let deliveries = page.deliveries.into_iter();
-        Ok(deliveries.map(|(name, row)| QueuedDelivery { name, row }).collect())
+        Ok(deliveries.map(|(name, row)| QueuedDelivery { id: name, row }).collect())
     }
 
     /// Delivers a generated message to the INBOX of each recipient, ignoring quotas.
@@ -355,7 +368,7 @@ impl Mailstore {
                 let mut writer = self.body_writer([group]);
                 writer.push(message.bytes).await?;
                 // Every repeat counts as a duplicate, however late it comes.
-                let from = QueuedTransaction {
+                let transaction = QueuedTransaction {
                     delivery: DeliveryId(message.key.0),
                     acknowledged_ms: Some(u64::MAX),
                     enforces_quota: false,
@@ -364,7 +377,7 @@ impl Mailstore {
                     recipients,
                 };
                 let body = writer.finish().await?;
-                for answer in self.deliver_from_queue(group, &body, &from).await? {
+                for answer in self.deliver_from_queue(group, &body, &transaction).await? {
                     answer?;
                 }
             }
@@ -379,21 +392,21 @@ impl Mailstore {
         source: &OutboundQueue,
         message: &Undeliverable,
         key: DeliveryKey,
-        to: GeneratedRecipient,
+        target: GeneratedRecipient,
     ) -> Result<StoredDelivery, StoreError> {
         let prefix = Bytes::copy_from_slice(&message.envelope.prefix);
         let mut reader = source.read(prefix, message.body).await?;
-        let writer = self.body_writer([to.group]).with_utf8(message.envelope.is_utf8);
-        let copied = copy(&mut reader, writer).await;
+        let writer = self.body_writer([target.group]).with_utf8(message.envelope.is_utf8);
+        let copied = copy_body(&mut reader, writer).await;
         let body = copied.map_err(|(BatchError::Source(error) | BatchError::Target(error))| error)?;
         let recipient = DeliverTo {
-            account: to.account,
-            downgraded_size: body.downgraded_size(&to.prefix),
-            prefix: to.prefix,
+            account: target.account,
+            downgraded_size: body.downgraded_size(&target.prefix),
+            prefix: target.prefix,
             key: Some(key),
             is_junk: false,
         };
-        let from = QueuedTransaction {
+        let transaction = QueuedTransaction {
             delivery: DeliveryId(key.0),
             acknowledged_ms: Some(u64::MAX),
             enforces_quota: false,
@@ -401,7 +414,7 @@ impl Mailstore {
             received_ms: 0,
             recipients: &[recipient],
         };
-        let answer = self.deliver_from_queue(to.group, &body, &from).await?.pop();
+        let answer = self.deliver_from_queue(target.group, &body, &transaction).await?.pop();
         answer.unwrap_or_else(|| {
             Err(StoreError::Inconsistent(
                 "missing delivery result for a recipient".to_owned(),
@@ -414,31 +427,31 @@ impl Mailstore {
         &self,
         group: GroupId,
         body: &Body,
-        from: &QueuedTransaction<'_>,
+        transaction: &QueuedTransaction<'_>,
     ) -> Result<Vec<Result<StoredDelivery, StoreError>>, StoreError> {
         let (source, blob) = body.source(group)?;
         let command = Deliver {
             seed: IdSeed::random(),
             source,
             thread_keys: body.thread_keys.clone(),
-            date: from.date,
-            recipients: from.recipients.to_vec(),
-            delivery: from.delivery,
+            date: transaction.date,
+            recipients: transaction.recipients.to_vec(),
+            delivery: transaction.delivery,
             cross_group: Some(CrossGroupDelivery::Queued {
-                acknowledged_ms: from.acknowledged_ms,
-                enforces_quota: from.enforces_quota,
+                acknowledged_ms: transaction.acknowledged_ms,
+                enforces_quota: transaction.enforces_quota,
             }),
-            received_ms: from.received_ms,
+            received_ms: transaction.received_ms,
         };
-        let (delivered, _) = self.run(group, command, blob, DIRECT_WITHIN).await?;
+        let (delivered, _) = self.run(group, command, blob, DIRECT_DELIVERY_TIMEOUT).await?;
         let outcomes = delivered.outcomes.into_iter();
         Ok(outcomes
-            .map(|outcome| delivery_result(from.delivery, outcome))
+            .map(|outcome| delivery_result(transaction.delivery, outcome))
             .collect())
     }
 }
 
-async fn copy(reader: &mut BodyReader, mut writer: BodyWriter) -> Result<Body, BatchError> {
+async fn copy_body(reader: &mut BodyReader, mut writer: BodyWriter) -> Result<Body, BatchError> {
     loop {
         let copied = match reader.next().await {
             Ok(Some(bytes)) => writer.push(&bytes).await.map_err(BatchError::Target),

@@ -25,7 +25,7 @@ impl Account {
     }
 
     async fn move_inbox(&self, name: MailboxName, to: MailboxId) -> Result<(), StoreError> {
-        if self.has_metadata() {
+        if self.supports_metadata() {
             self.copy_entries(INBOX, &name).await?;
         }
         let subscribed = self.list(Freshness::Seen).await?.subscriptions;

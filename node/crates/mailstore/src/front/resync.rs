@@ -40,8 +40,8 @@ impl History {
 }
 
 pub(super) fn modseq_in(ascending: &[(Uid, ModSeq)], uid: Uid) -> Option<ModSeq> {
-    let at = ascending.binary_search_by_key(&uid, |(uid, _)| *uid).ok()?;
-    Some(ascending[at].1)
+    let index = ascending.binary_search_by_key(&uid, |(uid, _)| *uid).ok()?;
+    Some(ascending[index].1)
 }
 
 /// How a view differs from a client's cached copy.
@@ -56,7 +56,7 @@ pub struct Resync {
 impl Account {
     /// Whether its group is known to support [`Account::store_unchanged`].
     #[must_use]
-    pub fn has_conditional_store(&self) -> bool {
+    pub fn supports_conditional_store(&self) -> bool {
         self.store().client().level(self.group()) >= Level::SCREENING
     }
 
@@ -81,10 +81,10 @@ impl Account {
                 mode,
                 flags: flags.clone(),
             };
-            let left = self.run(StoreUnchanged { store, since }, None).await?;
-            modified.extend(left.ranges().iter().map(|range| (range.first, range.last)));
+            let skipped_uids = self.run(StoreUnchanged { store, since }, None).await?;
+            modified.extend(skipped_uids.ranges().iter().map(|range| (range.first, range.last)));
         }
-        Ok(UidSet::of_ranges(modified))
+        Ok(UidSet::from_ranges(modified))
     }
 
     /// Reads pages of changes until `should_stop` returns `true` or no pages are left.
@@ -92,7 +92,7 @@ impl Account {
         &self,
         mailbox: MailboxId,
         since: ModSeq,
-        enough: fn(&History) -> bool,
+        should_stop: fn(&History) -> bool,
     ) -> Result<History, StoreError> {
         let (account, mut since) = (self.id(), Position::after(since));
         let mut history = History::default();
@@ -111,8 +111,8 @@ impl Account {
             let changed = page.changed()?.into_iter();
             history.changed.extend(changed.map(|(uid, hot)| (uid, hot.modseq)));
             history.vanished.extend(page.vanished);
-            since = page.through;
-            if !page.more || enough(&history) {
+            since = page.end_position;
+            if !page.has_more || should_stop(&history) {
                 break;
             }
         }
@@ -143,10 +143,10 @@ impl MailboxView {
         let history = self.account().history(self.mailbox(), since, |history| history.has_gap);
         let history = history.await?;
         if history.has_gap {
-            let ends = |gap: RangeInclusive<u32>| Uid::new(*gap.start()).zip(Uid::new(*gap.end()));
+            let to_uid_range = |gap: RangeInclusive<u32>| Uid::new(*gap.start()).zip(Uid::new(*gap.end()));
             return Ok(Resync {
-                changed: UidSet::of_ranges([(Uid::MIN, Uid::MAX)]),
-                vanished: UidSet::of_ranges(self.gaps().filter_map(ends)),
+                changed: UidSet::from_ranges([(Uid::MIN, Uid::MAX)]),
+                vanished: UidSet::from_ranges(self.gaps().filter_map(to_uid_range)),
             });
         }
         // UIDs that are still in the view are reported later, when they leave the view.
@@ -159,9 +159,9 @@ impl MailboxView {
 
     /// The UIDs that were assigned before the last sync and are not in the view.
     fn gaps(&self) -> impl Iterator<Item = RangeInclusive<u32>> {
-        let there = self.entries().iter().map(|entry| u64::from(entry.uid.get()));
+        let present_uids = self.entries().iter().map(|entry| u64::from(entry.uid.get()));
         let mut next = 1;
-        there.chain([self.uid_next()]).filter_map(move |uid| {
+        present_uids.chain([self.uid_next()]).filter_map(move |uid| {
             let first = std::mem::replace(&mut next, uid + 1);
             let gap = u32::try_from(first).ok()?..=u32::try_from(uid - 1).ok()?;
             (!gap.is_empty()).then_some(gap)

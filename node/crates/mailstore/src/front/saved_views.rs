@@ -24,22 +24,22 @@ use tokio::task::spawn_blocking;
 
 use super::ViewEntry;
 use super::message_list::ListBuilder;
-use super::shared_list::Version;
-use crate::limits::{SAVED_VIEW_CHANGED_PART, SAVED_VIEW_MESSAGES_MIN, SAVED_VIEWS_MAX};
+use super::shared_list::ListVersion;
+use crate::limits::{SAVED_VIEW_MESSAGES_MIN, SAVED_VIEW_REWRITE_DIVISOR, SAVED_VIEWS_MAX};
 use crate::query::Position;
 use crate::record::KeywordBits;
 
 const VERSION: u8 = 2;
 const VERSION_WITHOUT_RUNS: u8 = 1;
-const HEAD_BYTES: usize = 1 + 8 + 4 + 4;
+const HEADER_BYTES: usize = 1 + 8 + 4 + 4;
 const HASH_BYTES: usize = 32;
 
 /// The disk cache of message lists.
 pub(super) struct SavedViews {
     dir: PathBuf,
     /// The position of each file, where known.
-    saved: Mutex<HashMap<(AccountId, MailboxId), Position>>,
-    writing: Semaphore,
+    saved_positions: Mutex<HashMap<(AccountId, MailboxId), Position>>,
+    write_permit: Semaphore,
 }
 
 impl SavedViews {
@@ -47,13 +47,13 @@ impl SavedViews {
     pub(super) fn new(dir: PathBuf) -> Self {
         Self {
             dir,
-            saved: Mutex::default(),
-            writing: Semaphore::new(1),
+            saved_positions: Mutex::default(),
+            write_permit: Semaphore::new(1),
         }
     }
 
-    fn saved(&self) -> MutexGuard<'_, HashMap<(AccountId, MailboxId), Position>> {
-        self.saved.lock().unwrap_or_else(PoisonError::into_inner)
+    fn saved_positions(&self) -> MutexGuard<'_, HashMap<(AccountId, MailboxId), Position>> {
+        self.saved_positions.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn file(&self, account: AccountId, mailbox: MailboxId) -> PathBuf {
@@ -61,30 +61,30 @@ impl SavedViews {
     }
 
     /// Loads a mailbox's cached list.
-    pub(super) async fn load(&self, account: AccountId, mailbox: MailboxId) -> Option<Version> {
+    pub(super) async fn load(&self, account: AccountId, mailbox: MailboxId) -> Option<ListVersion> {
         let file = self.file(account, mailbox);
         let view = spawn_blocking(move || decode(&fs::read(file).ok()?)).await.ok()??;
-        self.saved().insert((account, mailbox), view.known);
+        self.saved_positions().insert((account, mailbox), view.position);
         Some(view)
     }
 
     /// Writes a large mailbox's list, unless its file is nearly up to date.
-    pub(super) fn save(self: &Arc<Self>, account: AccountId, mailbox: MailboxId, view: &Version) {
+    pub(super) fn save(self: &Arc<Self>, account: AccountId, mailbox: MailboxId, view: &ListVersion) {
         let len = view.entries.len();
-        let changes = |saved: &Position| view.known.modseq.0.saturating_sub(saved.modseq.0);
-        let is_fresh = |saved: &Position| changes(saved) <= (len / SAVED_VIEW_CHANGED_PART) as u64;
-        if len < SAVED_VIEW_MESSAGES_MIN || self.saved().get(&(account, mailbox)).is_some_and(is_fresh) {
+        let changes = |saved: &Position| view.position.modseq.0.saturating_sub(saved.modseq.0);
+        let is_fresh = |saved: &Position| changes(saved) <= (len / SAVED_VIEW_REWRITE_DIVISOR) as u64;
+        if len < SAVED_VIEW_MESSAGES_MIN || self.saved_positions().get(&(account, mailbox)).is_some_and(is_fresh) {
             return;
         }
         // Views are also dropped at process exit, when there may be no runtime.
         let Ok(runtime) = Handle::try_current() else { return };
         let (views, view) = (self.clone(), view.clone());
         drop(runtime.spawn_blocking(move || {
-            let Ok(_permit) = views.writing.try_acquire() else {
+            let Ok(_permit) = views.write_permit.try_acquire() else {
                 return;
             };
             match write(&views.dir, &views.file(account, mailbox), &encode(&view)) {
-                Ok(()) => drop(views.saved().insert((account, mailbox), view.known)),
+                Ok(()) => drop(views.saved_positions().insert((account, mailbox), view.position)),
                 Err(error) => tracing::debug!(%error, "failed to write the mailbox view to the disk cache"),
             }
         }));
@@ -94,39 +94,39 @@ impl SavedViews {
 /// Replaces a file atomically, and removes the oldest files beyond the limit.
 fn write(dir: &Path, file: &Path, bytes: &[u8]) -> io::Result<()> {
     fs::create_dir_all(dir)?;
-    let new = dir.join("new");
-    fs::write(&new, bytes)?;
-    fs::rename(&new, file)?;
+    let temp_file = dir.join("new");
+    fs::write(&temp_file, bytes)?;
+    fs::rename(&temp_file, file)?;
     let mut files = Vec::new();
     for entry in fs::read_dir(dir)? {
         let entry = entry?;
         files.push((entry.metadata()?.modified()?, entry.path()));
     }
     files.sort();
-    let too_many = files.len().saturating_sub(SAVED_VIEWS_MAX);
+    let excess_count = files.len().saturating_sub(SAVED_VIEWS_MAX);
     files
         .iter()
-        .take(too_many)
+        .take(excess_count)
         .try_for_each(|(_, file)| fs::remove_file(file))
 }
 
-fn encode(view: &Version) -> Vec<u8> {
+fn encode(view: &ListVersion) -> Vec<u8> {
     let mut bytes = Vec::new();
     bytes.put_u8(VERSION);
-    bytes.put_u64_le(view.known.modseq.0);
-    bytes.put_u32_le(view.known.uid);
+    bytes.put_u64_le(view.position.modseq.0);
+    bytes.put_u32_le(view.position.uid);
     bytes.put_u32_le(u32::try_from(view.entries.len()).unwrap_or(u32::MAX));
     let (mut uid, mut following) = (0, Vec::new());
     let mut entries = view.entries.iter().peekable();
     while let Some(entry) = entries.next() {
-        put_number(&mut bytes, u64::from(entry.uid.get() - uid));
+        put_leb128(&mut bytes, u64::from(entry.uid.get() - uid));
         bytes.put_u8(entry.flags.bits());
         uid = entry.uid.get();
         while let Some(next) = entries.next_if(|next| next.uid.get() - 1 == uid && next.keywords == entry.keywords) {
             following.push(next.flags.bits());
             uid += 1;
         }
-        put_number(&mut bytes, following.len() as u64);
+        put_leb128(&mut bytes, following.len() as u64);
         let keywords = entry.keywords.as_bytes();
         bytes.put_u8(u8::try_from(keywords.len()).unwrap_or(u8::MAX));
         bytes.put_slice(keywords);
@@ -137,9 +137,9 @@ fn encode(view: &Version) -> Vec<u8> {
     bytes
 }
 
-fn decode(bytes: &[u8]) -> Option<Version> {
+fn decode(bytes: &[u8]) -> Option<ListVersion> {
     let (mut rest, hash) = bytes.split_last_chunk::<HASH_BYTES>()?;
-    if rest.len() < HEAD_BYTES || blake3::hash(rest) != *hash {
+    if rest.len() < HEADER_BYTES || blake3::hash(rest) != *hash {
         return None;
     }
     let has_runs = match rest.get_u8() {
@@ -147,43 +147,52 @@ fn decode(bytes: &[u8]) -> Option<Version> {
         VERSION_WITHOUT_RUNS => false,
         _ => return None,
     };
-    let known = Position {
+    let position = Position {
         modseq: ModSeq(rest.get_u64_le()),
         uid: rest.get_u32_le(),
     };
-    let mut left = rest.get_u32_le();
+    let mut messages_left = rest.get_u32_le();
     let (mut entries, mut uid) = (ListBuilder::default(), 0_u32);
-    while left > 0 {
+    while messages_left > 0 {
         // Fast path, three times as fast: most short runs have a four-byte header.
-        let (uid_above, flags, more, keywords) = match rest {
-            [uid_above @ ..0x80, flags, more @ ..0x80, 0, after @ ..] => {
+        let (uid_delta, flags, following_count, keywords) = match rest {
+            [uid_delta @ ..0x80, flags, following_count @ ..0x80, 0, after @ ..] => {
                 rest = after;
-                (u32::from(*uid_above), *flags, u64::from(*more), KeywordBits::NONE)
+                (
+                    u32::from(*uid_delta),
+                    *flags,
+                    u64::from(*following_count),
+                    KeywordBits::NONE,
+                )
             }
             _ => {
-                let uid_above = u32::try_from(number(&mut rest)?).ok()?;
-                let (flags, more) = (rest.try_get_u8().ok()?, number(&mut rest)?);
+                let uid_delta = u32::try_from(read_leb128(&mut rest)?).ok()?;
+                let (flags, following_count) = (rest.try_get_u8().ok()?, read_leb128(&mut rest)?);
                 let len = usize::from(rest.try_get_u8().ok()?);
                 let (keywords, after) = rest.split_at_checked(len)?;
                 rest = after;
-                (uid_above, flags, more, KeywordBits::from_bytes(keywords))
+                (uid_delta, flags, following_count, KeywordBits::from_bytes(keywords))
             }
         };
-        let more = if has_runs { u32::try_from(more).ok()? } else { 0 };
-        left = (left - 1).checked_sub(more)?;
+        let following_count = if has_runs {
+            u32::try_from(following_count).ok()?
+        } else {
+            0
+        };
+        messages_left = (messages_left - 1).checked_sub(following_count)?;
         let first = ViewEntry {
-            uid: Uid::new(uid.checked_add(uid_above)?)?,
+            uid: Uid::new(uid.checked_add(uid_delta)?)?,
             flags: SystemFlags::from_bits(flags),
             keywords: &keywords,
         };
-        uid = first.uid.get().checked_add(more)?;
-        entries.push_run(first, rest.split_off(..more as usize)?);
+        uid = first.uid.get().checked_add(following_count)?;
+        entries.push_run(first, rest.split_off(..following_count as usize)?);
     }
     let entries = entries.finish();
-    rest.is_empty().then_some(Version { entries, known })
+    rest.is_empty().then_some(ListVersion { entries, position })
 }
 
-fn put_number(bytes: &mut Vec<u8>, mut number: u64) {
+fn put_leb128(bytes: &mut Vec<u8>, mut number: u64) {
     while number >= 0x80 {
         bytes.push(number.to_le_bytes()[0] | 0x80);
         number >>= 7;
@@ -191,7 +200,7 @@ fn put_number(bytes: &mut Vec<u8>, mut number: u64) {
     bytes.push(number.to_le_bytes()[0]);
 }
 
-fn number(rest: &mut &[u8]) -> Option<u64> {
+fn read_leb128(rest: &mut &[u8]) -> Option<u64> {
     let mut number = 0;
     for shift in (0..64).step_by(7) {
         let byte = rest.try_get_u8().ok()?;
@@ -209,19 +218,19 @@ mod tests {
 
     use super::*;
 
-    fn view(messages: Vec<(u32, u8, Vec<u8>)>, known: u64) -> Version {
+    fn view(messages: Vec<(u32, u8, Vec<u8>)>, modseq: u64) -> ListVersion {
         let (mut entries, mut uid) = (ListBuilder::default(), 0);
-        for (above, flags, keywords) in messages {
-            uid += above;
+        for (uid_delta, flags, keywords) in messages {
+            uid += uid_delta;
             entries.push(ViewEntry {
                 uid: Uid::new(uid).unwrap(),
                 flags: SystemFlags::from_bits(flags),
                 keywords: &KeywordBits::from_bytes(&keywords),
             });
         }
-        Version {
+        ListVersion {
             entries: entries.finish(),
-            known: Position::after(ModSeq(known)),
+            position: Position::after(ModSeq(modseq)),
         }
     }
 
@@ -238,7 +247,7 @@ mod tests {
             let view = view(messages, known);
             let mut bytes = encode(&view);
             let read = decode(&bytes).unwrap();
-            prop_assert!(read.entries.iter().eq(view.entries.iter()) && read.known == view.known);
+            prop_assert!(read.entries.iter().eq(view.entries.iter()) && read.position == view.position);
             prop_assert!(decode(&bytes[..broken.index(bytes.len())]).is_none());
             let at = broken.index(bytes.len());
             bytes[at] ^= 4;
@@ -259,16 +268,17 @@ mod tests {
             // A run ends where the keywords change, at a gap in the UIDs, and at the highest UID.
             let gap = u32::MAX - 5 * len as u32 + 1;
             let mut messages = Vec::new();
-            for (above, flags, keywords) in [(1, 0, &[][..]), (1, 1, &[]), (1, 1, &[5]), (1, 1, &[]), (gap, 1, &[])] {
-                messages.push((above, flags, keywords.to_vec()));
+            for (uid_delta, flags, keywords) in [(1, 0, &[][..]), (1, 1, &[]), (1, 1, &[5]), (1, 1, &[]), (gap, 1, &[])]
+            {
+                messages.push((uid_delta, flags, keywords.to_vec()));
                 messages.extend((1..len).map(|at| (1, (at % 31) as u8, keywords.to_vec())));
             }
             let view = view(messages, 1);
             let bytes = encode(&view);
-            assert!(bytes.len() <= HEAD_BYTES + 5 * len + 30 + HASH_BYTES);
-            let read = decode(&bytes).unwrap().entries;
-            assert!(read.iter().eq(view.entries.iter()));
-            assert!((0..=5 * len).all(|at| read.get(at) == view.entries.get(at)));
+            assert!(bytes.len() <= HEADER_BYTES + 5 * len + 30 + HASH_BYTES);
+            let decoded = decode(&bytes).unwrap().entries;
+            assert!(decoded.iter().eq(view.entries.iter()));
+            assert!((0..=5 * len).all(|at| decoded.get(at) == view.entries.get(at)));
         }
     }
 
@@ -284,7 +294,7 @@ mod tests {
             decode(&file(1)).unwrap(),
             view(vec![(3, 1, vec![]), (1, 2, vec![5])], 99),
         );
-        assert!(read.entries.iter().eq(view.entries.iter()) && read.known == view.known);
+        assert!(read.entries.iter().eq(view.entries.iter()) && read.position == view.position);
         assert!(decode(&file(VERSION + 1)).is_none());
     }
 
@@ -296,15 +306,15 @@ mod tests {
         let views = Arc::new(SavedViews::new(dir.path().join("views")));
         views.save(AccountId(1), MailboxId(1), &view(messages(3), 7));
         views.save(AccountId(1), MailboxId(2), &large);
-        let after = SavedViews::new(dir.path().join("views"));
+        let restarted_views = SavedViews::new(dir.path().join("views"));
         let found = loop {
-            if let Some(found) = after.load(AccountId(1), MailboxId(2)).await {
+            if let Some(found) = restarted_views.load(AccountId(1), MailboxId(2)).await {
                 break found;
             }
             tokio::task::yield_now().await;
         };
-        assert!(found.entries.iter().eq(large.entries.iter()) && found.known == large.known);
-        assert!(after.load(AccountId(1), MailboxId(1)).await.is_none());
+        assert!(found.entries.iter().eq(large.entries.iter()) && found.position == large.position);
+        assert!(restarted_views.load(AccountId(1), MailboxId(1)).await.is_none());
         for mailbox in 0..=SAVED_VIEWS_MAX {
             write(&views.dir, &views.file(AccountId(2), MailboxId(mailbox as u64)), b"").unwrap();
         }

@@ -22,44 +22,44 @@ use tokio::sync::Semaphore;
 
 use super::message_list::{Difference, Edit, ListBuilder};
 use super::{Account, Freshness, MessageList, StoreError, ViewEntry};
-use crate::limits::{CATCH_UP_PAGES, CATCH_UP_PART, LOADS_AT_ONCE, PAGE_ROWS};
+use crate::limits::{CATCH_UP_DIVISOR, CATCH_UP_PAGES, LOAD_CONCURRENCY, PAGE_ROWS};
 use crate::query::{Changes, GetChanges, Position, Selected};
 
 /// The messages of a mailbox with every change up to `position`, and no later change.
 #[derive(Clone, Default)]
-pub(super) struct Version {
+pub(super) struct ListVersion {
     pub(super) entries: MessageList,
-    pub(super) known: Position,
+    pub(super) position: Position,
 }
 
-impl Version {
+impl ListVersion {
     /// Returns this version with a page of changes applied. The page must begin at `position` or earlier.
-    fn after(&self, changes: &Changes) -> Result<Self, StoreError> {
+    fn with_changes(&self, changes: &Changes) -> Result<Self, StoreError> {
         let changed = changes.changed()?;
         let put = changed.iter().map(|(uid, hot)| Edit::Put(ViewEntry::new(*uid, hot)));
         let removed = changes.vanished.iter().copied().map(Edit::Remove);
         Ok(Self {
             entries: self.entries.edited(put.chain(removed)),
-            known: changes.through,
+            position: changes.end_position,
         })
     }
 }
 
 /// The result of refreshing the list.
 pub(super) struct RefreshedList {
-    pub(super) version: Version,
+    pub(super) version: ListVersion,
     /// How many keywords the mailbox has at that version. `None` if the session has to query the group for that number.
-    pub(super) keywords: Option<usize>,
+    pub(super) keyword_count: Option<usize>,
     /// See [`crate::query::MailboxInfo::first_recent`].
     pub(super) first_recent: u64,
 }
 
 #[derive(Default)]
 struct State {
-    latest: Option<Version>,
+    latest: Option<ListVersion>,
     /// The number of failed loads, and the last error.
-    failures: u64,
-    failure: Option<StoreError>,
+    failure_count: u64,
+    last_error: Option<StoreError>,
 }
 
 /// The shared, versioned message list of one mailbox.
@@ -86,69 +86,69 @@ impl SharedList {
         self.mailbox
     }
 
-    pub(super) fn latest(&self) -> Option<Version> {
+    pub(super) fn latest(&self) -> Option<ListVersion> {
         self.state().latest.clone()
     }
 
-    fn at_least(&self, wanted: Position) -> Option<Version> {
-        self.latest().filter(|latest| latest.known >= wanted)
+    fn latest_if_at_least(&self, min_position: Position) -> Option<ListVersion> {
+        self.latest().filter(|latest| latest.position >= min_position)
     }
 
     /// Publishes `version` if it is newer, and returns the latest version.
-    fn publish(&self, version: Version) -> Version {
+    fn publish(&self, version: ListVersion) -> ListVersion {
         let latest = &mut self.state().latest;
-        latest.take_if(|latest| latest.known < version.known);
+        latest.take_if(|latest| latest.position < version.position);
         latest.get_or_insert(version).clone()
     }
 
     /// A version that is at least as new as the mailbox's row.
-    pub(super) async fn open(&self, account: &Account, selected: &Selected) -> Result<Version, StoreError> {
-        let wanted = Position::after(selected.info.highest_modseq);
-        if let Some(version) = self.at_least(wanted) {
+    pub(super) async fn open(&self, account: &Account, selected: &Selected) -> Result<ListVersion, StoreError> {
+        let min_position = Position::after(selected.info.highest_modseq);
+        if let Some(version) = self.latest_if_at_least(min_position) {
             return Ok(version);
         }
-        let failures = self.state().failures;
+        let failures = self.state().failure_count;
         let _permit = self.load_permit.acquire().await;
         // If the group is unreachable, waiting sessions share the error instead of timing out one after another.
         if let Some(failure) = self.failure_after(failures) {
             return Err(failure);
         }
-        let read = self.read(account, selected).await;
-        read.map(|version| self.publish(version)).inspect_err(|error| {
+        let result = self.read(account, selected).await;
+        result.map(|version| self.publish(version)).inspect_err(|error| {
             let mut state = self.state();
-            state.failures += 1;
-            state.failure = Some(error.clone());
+            state.failure_count += 1;
+            state.last_error = Some(error.clone());
         })
     }
 
     fn failure_after(&self, failures: u64) -> Option<StoreError> {
         let state = self.state();
-        state.failure.clone().filter(|_| state.failures > failures)
+        state.last_error.clone().filter(|_| state.failure_count > failures)
     }
 
     /// Brings the list up to date.
     pub(super) async fn refresh(&self, account: &Account, freshness: Freshness) -> Result<RefreshedList, StoreError> {
-        let before = self.latest().unwrap_or_default();
-        let changes = self.changes(account, before.known, freshness).await?;
-        let (through, keywords, first_recent) = (changes.through, changes.keywords, changes.first_recent);
-        let version = if changes.more || changes.has_gap_after(before.known) {
-            drop((before, changes));
+        let previous = self.latest().unwrap_or_default();
+        let changes = self.changes(account, previous.position, freshness).await?;
+        let (through, keywords, first_recent) = (changes.end_position, changes.keyword_count, changes.first_recent);
+        let version = if changes.has_more || changes.has_gap_after(previous.position) {
+            drop((previous, changes));
             // Boxed, so that it does not enlarge the future of an idle session.
             Box::pin(self.reopen(account)).await?
         } else {
-            match self.latest().unwrap_or(before) {
-                latest if latest.known >= through => latest,
-                latest => self.publish(latest.after(&changes)?),
+            match self.latest().unwrap_or(previous) {
+                latest if latest.position >= through => latest,
+                latest => self.publish(latest.with_changes(&changes)?),
             }
         };
         Ok(RefreshedList {
-            keywords: (version.known == through).then_some(keywords as usize),
+            keyword_count: (version.position == through).then_some(keywords as usize),
             version,
             first_recent,
         })
     }
 
-    async fn reopen(&self, account: &Account) -> Result<Version, StoreError> {
+    async fn reopen(&self, account: &Account) -> Result<ListVersion, StoreError> {
         let selected = account.mailbox(self.mailbox, Freshness::Seen).await?;
         self.open(account, &selected).await
     }
@@ -163,7 +163,7 @@ impl SharedList {
     }
 
     /// Reads the changes since the version in memory or on disk, or else the whole mailbox. The caller holds the permit.
-    async fn read(&self, account: &Account, selected: &Selected) -> Result<Version, StoreError> {
+    async fn read(&self, account: &Account, selected: &Selected) -> Result<ListVersion, StoreError> {
         let info = &selected.info;
         let old = match self.latest() {
             None => account.store().saved_view(account.id(), info).await,
@@ -172,19 +172,25 @@ impl SharedList {
         let Some(old) = old else {
             return self.load(account, selected).await;
         };
-        if old.known >= Position::after(info.highest_modseq) {
+        if old.position >= Position::after(info.highest_modseq) {
             return Ok(old);
         }
-        let pages = CATCH_UP_PAGES.max(info.messages as usize / CATCH_UP_PART / PAGE_ROWS);
+        let pages = CATCH_UP_PAGES.max(info.messages as usize / CATCH_UP_DIVISOR / PAGE_ROWS);
         if let Some(version) = self.catch_up(account, old.clone(), pages).await? {
             return Ok(version);
         }
-        let Version { entries, known } = self.load(account, selected).await?;
+        let ListVersion {
+            entries,
+            position: known,
+        } = self.load(account, selected).await?;
         // Sessions may still show the old version. The new one shares with it what has not changed.
         let entries = old
             .entries
             .edited(old.entries.differences(&entries).map(Difference::edit));
-        Ok(Version { entries, known })
+        Ok(ListVersion {
+            entries,
+            position: known,
+        })
     }
 
     /// Applies the changes since `version`. Returns `None` if there are more than `pages` pages of changes, or if the group no
@@ -192,16 +198,16 @@ impl SharedList {
     async fn catch_up(
         &self,
         account: &Account,
-        mut version: Version,
+        mut version: ListVersion,
         pages: usize,
-    ) -> Result<Option<Version>, StoreError> {
+    ) -> Result<Option<ListVersion>, StoreError> {
         for _ in 0..pages {
-            let changes = self.changes(account, version.known, Freshness::Seen).await?;
-            if changes.has_gap_after(version.known) {
+            let changes = self.changes(account, version.position, Freshness::Seen).await?;
+            if changes.has_gap_after(version.position) {
                 break;
             }
-            version = version.after(&changes)?;
-            if !changes.more {
+            version = version.with_changes(&changes)?;
+            if !changes.has_more {
                 return Ok(Some(version));
             }
         }
@@ -209,15 +215,18 @@ impl SharedList {
     }
 
     /// Reads all messages, and then what has changed meanwhile.
-    async fn load(&self, account: &Account, selected: &Selected) -> Result<Version, StoreError> {
+    async fn load(&self, account: &Account, selected: &Selected) -> Result<ListVersion, StoreError> {
         let mut info = Cow::Borrowed(&selected.info);
         loop {
-            let (entries, newest) = self.load_parts(account, info.uid_next).await?;
-            let known = Position::after(info.highest_modseq);
-            let version = Version { entries, known };
+            let (entries, highest_modseq) = self.load_parts(account, info.uid_next).await?;
+            let position = Position::after(info.highest_modseq);
+            let version = ListVersion { entries, position };
             // A newer row may have a keyword that the mailbox did not have at `position`. And a message that was expunged during
             // the load is already missing, so no later sync would report it to a QRESYNC client.
-            if newest <= known.modseq && version.entries.len() == info.messages as usize && self.latest().is_none() {
+            if highest_modseq <= position.modseq
+                && version.entries.len() == info.messages as usize
+                && self.latest().is_none()
+            {
                 return Ok(version);
             }
             if let Some(version) = self.catch_up(account, version, usize::MAX).await? {
@@ -230,42 +239,42 @@ impl SharedList {
 
     /// Loads several UID ranges concurrently. UIDs below `uid_next` are already assigned, so only the last range can grow.
     async fn load_parts(&self, account: &Account, uid_next: u64) -> Result<(MessageList, ModSeq), StoreError> {
-        let parts = stream::iter(parts(uid_next)).map(|(from, to)| self.load_part(account, from, to));
-        let mut parts = parts.buffered(LOADS_AT_ONCE);
-        let (mut all, mut newest) = (ListBuilder::default(), ModSeq::default());
+        let parts = stream::iter(load_ranges(uid_next)).map(|(from, to)| self.load_part(account, from, to));
+        let mut parts = parts.buffered(LOAD_CONCURRENCY);
+        let (mut builder, mut highest_modseq) = (ListBuilder::default(), ModSeq::default());
         while let Some((part, modseq)) = parts.try_next().await? {
-            all.append(part);
-            newest = newest.max(modseq);
+            builder.append(part);
+            highest_modseq = highest_modseq.max(modseq);
         }
-        Ok((all.finish(), newest))
+        Ok((builder.finish(), highest_modseq))
     }
 
     /// Loads one UID range. Also returns the highest modseq among its messages.
     async fn load_part(&self, account: &Account, from: u32, to: u32) -> Result<(ListBuilder, ModSeq), StoreError> {
-        let (mut part, mut newest) = (ListBuilder::default(), ModSeq::default());
+        let (mut part, mut highest_modseq) = (ListBuilder::default(), ModSeq::default());
         let mut from = Some(from);
-        while let Some(at) = from.filter(|at| *at <= to) {
-            let page = account.hot_page(self.mailbox, at, to).await?;
+        while let Some(page_start) = from.filter(|page_start| *page_start <= to) {
+            let page = account.hot_page(self.mailbox, page_start, to).await?;
             part.reserve(page.len as usize);
             for message in page.messages() {
                 let (uid, hot) = message?;
                 part.push(ViewEntry::new(uid, &hot));
-                newest = newest.max(hot.modseq);
+                highest_modseq = highest_modseq.max(hot.modseq);
             }
             from = page.next;
         }
-        Ok((part, newest))
+        Ok((part, highest_modseq))
     }
 }
 
 /// First and last UIDs of the parts in which a mailbox is loaded.
-fn parts(uid_next: u64) -> Vec<(u32, u32)> {
-    let given = u32::try_from(uid_next.saturating_sub(1)).unwrap_or(0) as usize;
-    let width = (given / LOADS_AT_ONCE).max(PAGE_ROWS);
-    let starts: Vec<usize> = (0..LOADS_AT_ONCE).map(|part| part * width).collect();
+fn load_ranges(uid_next: u64) -> Vec<(u32, u32)> {
+    let assigned_uids = u32::try_from(uid_next.saturating_sub(1)).unwrap_or(0) as usize;
+    let width = (assigned_uids / LOAD_CONCURRENCY).max(PAGE_ROWS);
+    let starts: Vec<usize> = (0..LOAD_CONCURRENCY).map(|part| part * width).collect();
     let starts = starts
         .into_iter()
-        .filter(|start| *start == 0 || start + PAGE_ROWS <= given);
+        .filter(|start| *start == 0 || start + PAGE_ROWS <= assigned_uids);
     let starts: Vec<u32> = starts.filter_map(|start| u32::try_from(start).ok()).collect();
     let ends = starts.iter().skip(1).map(|next| next - 1).chain([u32::MAX]);
     starts.iter().copied().zip(ends).collect()

@@ -6,7 +6,7 @@ use replication::Token;
 
 use super::{Mailstore, StoreError, now_ms};
 use crate::command::Sweep;
-use crate::limits::{COMMAND_WITHIN, SWEEP_EVERY, SWEEPS_PER_TURN};
+use crate::limits::{COMMAND_TIMEOUT, SWEEP_INTERVAL, SWEEPS_PER_YIELD};
 use crate::query::GetDue;
 
 /// Sweeps until it is dropped.
@@ -23,7 +23,7 @@ impl Sweeper {
 
     /// Runs forever. Cancel safe: a sweep that was already proposed may or may not take effect.
     pub async fn run(&self) {
-        let mut ticker = tokio::time::interval(SWEEP_EVERY);
+        let mut ticker = tokio::time::interval(SWEEP_INTERVAL);
         ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             ticker.tick().await;
@@ -42,16 +42,16 @@ impl Sweeper {
     }
 
     pub(crate) async fn sweep(&self, group: GroupId, now_ms: u64) -> Result<(), StoreError> {
-        let (due, _) = self
+        let (is_due, _) = self
             .store
-            .query(group, Token::default(), GetDue { by_ms: now_ms })
+            .query(group, Token::default(), GetDue { due_by_ms: now_ms })
             .await?;
-        if !due {
+        if !is_due {
             return Ok(());
         }
-        for _ in 0..SWEEPS_PER_TURN {
-            let (swept, _) = self.store.run(group, Sweep, None, COMMAND_WITHIN).await?;
-            if !swept.more {
+        for _ in 0..SWEEPS_PER_YIELD {
+            let (swept, _) = self.store.run(group, Sweep, None, COMMAND_TIMEOUT).await?;
+            if !swept.has_more {
                 break;
             }
         }

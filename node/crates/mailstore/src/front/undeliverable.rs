@@ -8,7 +8,7 @@ use mail_model::AccountId;
 
 use super::queued::key_of;
 use super::{GeneratedRecipient, Mailstore, OutboundQueue, StoreError, StoredDelivery};
-use crate::command::{EnqueueOutbound, OutgoingTo, RecipientSelection, RemoveUndeliverable, RetainUndeliverable};
+use crate::command::{EnqueueOutbound, RecipientSelection, RemoteRecipient, RemoveUndeliverable, RetainUndeliverable};
 use crate::id::{DeliveryId, DeliveryKey};
 use crate::limits::QUEUE_PAGE;
 use crate::query::{GetUndeliverableTotal, ListUndeliverable, UndeliverableEntry};
@@ -52,11 +52,11 @@ impl OutboundQueue {
     /// See [`StoreError`]. Earlier messages may be removed.
     pub async fn remove_undeliverable(
         &self,
-        all: &[RecipientSelection],
+        selections: &[RecipientSelection],
         retention_ms: u64,
     ) -> Result<Vec<bool>, StoreError> {
-        let mut removed = Vec::with_capacity(all.len());
-        for messages in all.chunks(QUEUE_PAGE).map(<[_]>::to_vec) {
+        let mut removed = Vec::with_capacity(selections.len());
+        for messages in selections.chunks(QUEUE_PAGE).map(<[_]>::to_vec) {
             removed.extend(self.run(RemoveUndeliverable { messages, retention_ms }).await?.0);
         }
         Ok(removed)
@@ -83,9 +83,9 @@ impl OutboundQueue {
         &self,
         message: &Undeliverable,
         (envelope, stored_sender): (OutboundEnvelope, Option<StoredSender>),
-        recipients: Vec<OutgoingTo>,
+        recipients: Vec<RemoteRecipient>,
     ) -> Result<(), StoreError> {
-        let keyed = |to: OutgoingTo| {
+        let keyed = |to: RemoteRecipient| {
             let key = release_key(message, &to.mailbox.to_string());
             (to, key)
         };
@@ -99,7 +99,7 @@ impl OutboundQueue {
             recipients: recipients.into_iter().map(keyed).collect(),
             allowance: None,
             stored_sender,
-            bounces: None,
+            bounce_for: None,
         };
         self.run(command).await.map(drop)
     }
@@ -119,10 +119,11 @@ impl Mailstore {
         for queue in Vec::from_iter(queues.filter(OutboundQueue::supports_forwarding)) {
             queue.catch_up().await?;
             let mut page = queue.undeliverable(None).await?;
-            while let Some(last) = page.last().map(|entry| entry.name) {
-                let mut own = Vec::from_iter(page.iter().map(|entry| entry.select(|to| to.account == Some(account))));
-                own.retain(|selected| !selected.indexes.is_empty());
-                queue.remove_undeliverable(&own, 0).await?;
+            while let Some(last) = page.last().map(|entry| entry.id) {
+                let mut account_selections =
+                    Vec::from_iter(page.iter().map(|entry| entry.select(|to| to.account == Some(account))));
+                account_selections.retain(|selected| !selected.indexes.is_empty());
+                queue.remove_undeliverable(&account_selections, 0).await?;
                 page = queue.undeliverable(Some(last)).await?;
             }
         }

@@ -26,13 +26,13 @@ pub enum Update {
 pub struct Updates {
     /// Positions before the sync.
     pub(super) expunged: Positions,
-    pub(super) keywords: bool,
+    pub(super) has_new_keywords: bool,
     pub(super) exists: Option<u32>,
     pub(super) recent: Option<u32>,
     /// Positions after the sync.
     pub(super) flags: Positions,
     /// The list before the sync, if messages have left it.
-    pub(super) before: Option<MessageList>,
+    pub(super) previous_list: Option<MessageList>,
     /// The modseqs of the messages at `flags`, if the view reports modseqs.
     pub(super) modseqs: Vec<(Uid, ModSeq)>,
 }
@@ -40,7 +40,7 @@ pub struct Updates {
 impl Updates {
     /// The UIDs of the expunged messages, ascending.
     pub fn vanished(&self) -> impl Iterator<Item = Uid> + Send {
-        let uid = |seq: SeqNum| Some(self.before.as_ref()?.get(seq.get() as usize - 1)?.uid);
+        let uid = |seq: SeqNum| Some(self.previous_list.as_ref()?.get(seq.get() as usize - 1)?.uid);
         self.expunged.numbers().filter_map(uid)
     }
 
@@ -55,7 +55,7 @@ impl Updates {
     pub fn iter(&self) -> impl Iterator<Item = Update> + Send {
         let expunged = self.expunged.numbers().rev().map(Update::Expunged);
         expunged
-            .chain(self.keywords.then_some(Update::Keywords))
+            .chain(self.has_new_keywords.then_some(Update::Keywords))
             .chain(self.exists.map(Update::Exists))
             .chain(self.recent.map(Update::Recent))
             .chain(self.flags.numbers().map(Update::Flags))
@@ -67,10 +67,10 @@ impl Updates {
 pub(super) struct Positions(Vec<(usize, u64)>);
 
 impl Positions {
-    pub(super) fn push(&mut self, at: usize) {
+    pub(super) fn push(&mut self, position: usize) {
         match self.0.last_mut() {
-            Some((first, bits)) if at - *first < u64::BITS as usize => *bits |= 1 << (at - *first),
-            _ => self.0.push((at, 1)),
+            Some((first, bits)) if position - *first < u64::BITS as usize => *bits |= 1 << (position - *first),
+            _ => self.0.push((position, 1)),
         }
     }
 
@@ -82,6 +82,6 @@ impl Positions {
     }
 }
 
-pub(super) fn seq_at(at: usize) -> Option<SeqNum> {
-    u32::try_from(at + 1).ok().and_then(SeqNum::new)
+pub(super) fn seq_at(position: usize) -> Option<SeqNum> {
+    u32::try_from(position + 1).ok().and_then(SeqNum::new)
 }

@@ -4,7 +4,7 @@ use futures::{StreamExt, TryStreamExt};
 use mail_model::{AccountId, GroupId};
 
 use super::{Mailstore, StoreError};
-use crate::limits::{READ_WITHIN, USAGES_AT_ONCE};
+use crate::limits::{READ_TIMEOUT, USAGE_QUERY_CONCURRENCY};
 use crate::query::{GetAccount, GetDeletedTotal, Quota};
 use crate::record::Amount;
 use crate::rejection::Rejection;
@@ -24,8 +24,8 @@ impl Mailstore {
     /// # Errors
     /// See [`StoreError`].
     pub async fn usage(&self, group: GroupId, accounts: Vec<AccountId>) -> Result<Vec<(AccountId, Usage)>, StoreError> {
-        let latest = self.client().read_index(group, READ_WITHIN).await?;
-        let ask = |account| async move {
+        let latest = self.client().read_index(group, READ_TIMEOUT).await?;
+        let query_usage = |account| async move {
             // Reading a cached row never yields. Yield here, so that sessions on this thread need not wait for all accounts.
             tokio::task::yield_now().await;
             let quota = match self.query(group, latest, GetAccount { account }).await {
@@ -33,13 +33,15 @@ impl Mailstore {
                 Err(StoreError::Rejected(Rejection::NoSuchAccount)) => return Ok(None),
                 Err(error) => return Err(error),
             };
-            let deleted = match self.has_undelete(group) {
+            let deleted = match self.supports_undelete(group) {
                 true => Some(self.query(group, latest, GetDeletedTotal { account }).await?.0),
                 false => None,
             };
             Ok(Some((account, Usage { quota, deleted })))
         };
-        let answers = futures::stream::iter(accounts).map(ask).buffered(USAGES_AT_ONCE);
+        let answers = futures::stream::iter(accounts)
+            .map(query_usage)
+            .buffered(USAGE_QUERY_CONCURRENCY);
         let answers: Vec<_> = answers.try_collect().await?;
         Ok(answers.into_iter().flatten().collect())
     }

@@ -16,11 +16,11 @@ use std::time::Duration;
 use mail_model::{Keyword, MailboxId, ModSeq, SeqNum, Uid};
 
 use super::message_list::Difference;
-use super::shared_list::{SharedList, Version};
+use super::shared_list::{ListVersion, SharedList};
 use super::updates::seq_at;
 use super::{Account, Freshness, MessageList, StoreError, Updates, ViewEntry};
 use crate::command::{AdvanceRecent, ClaimedRecent};
-use crate::limits::RECENT_WITHIN;
+use crate::limits::RECENT_CLAIM_TIMEOUT;
 use crate::query::{MailboxRef, Selected};
 use crate::rejection::Rejection;
 
@@ -49,7 +49,7 @@ pub struct MailboxView {
     selected: Selected,
     list: Arc<SharedList>,
     /// The version of the last sync.
-    synced: Version,
+    synced: ListVersion,
     /// The messages as they have been reported to the client.
     entries: MessageList,
     /// Whether the client supports `\Recent`. If not, the view leaves that flag for other sessions to claim.
@@ -96,8 +96,8 @@ impl Account {
         }
         let (mailbox, uid_next) = (selected.info.id, selected.info.uid_next);
         let list = self.store().shared_list(self.id(), mailbox);
-        let claiming = supports_recent.then_some(mode);
-        let claim = self.claim_recent(mailbox, claiming, selected.info.first_recent..uid_next);
+        let recent_mode = supports_recent.then_some(mode);
+        let claim = self.claim_recent(mailbox, recent_mode, selected.info.first_recent..uid_next);
         let (synced, claimed) = tokio::join!(list.open(self, &selected), claim);
         let synced = synced?;
         let mut view = MailboxView {
@@ -106,7 +106,7 @@ impl Account {
             selected,
             list,
             entries: synced.entries.clone(),
-            shown_modseq: synced.known.modseq,
+            shown_modseq: synced.position.modseq,
             uid_next: uid_next.max(uid_end(&synced.entries)),
             reports_modseqs: false,
             synced,
@@ -120,7 +120,7 @@ impl Account {
             // The row may be newer than the list by now, and UIDNEXT must not skip a message that the view lacks.
             view.selected.info.uid_next = view.uid_next;
             let uids = view.selected.info.first_recent.max(uid_next)..uid_end(&view.entries);
-            view.mark_recent(self.claim_recent(mailbox, claiming, uids).await);
+            view.mark_recent(self.claim_recent(mailbox, recent_mode, uids).await);
         }
         view.cache_list();
         Ok(view)
@@ -144,7 +144,7 @@ impl Account {
             });
         }
         let account = self.id();
-        self.claim_with_timeout(AdvanceRecent { account, mailbox }, RECENT_WITHIN)
+        self.claim_with_timeout(AdvanceRecent { account, mailbox }, RECENT_CLAIM_TIMEOUT)
             .await
     }
 
@@ -214,8 +214,12 @@ impl MailboxView {
     /// How many messages are recent: RECENT.
     #[must_use]
     pub fn recent(&self) -> u32 {
-        let below = |end: u64| self.entries.count_below(end);
-        let count: usize = self.recent.iter().map(|uids| below(uids.end) - below(uids.start)).sum();
+        let count_below = |end: u64| self.entries.count_below(end);
+        let count: usize = self
+            .recent
+            .iter()
+            .map(|uids| count_below(uids.end) - count_below(uids.start))
+            .sum();
         u32::try_from(count).unwrap_or(u32::MAX)
     }
 
@@ -254,7 +258,7 @@ impl MailboxView {
     /// Every change up to here is in the view, or held back.
     #[must_use]
     pub fn synced_modseq(&self) -> ModSeq {
-        self.synced.known.modseq
+        self.synced.position.modseq
     }
 
     /// HIGHESTMODSEQ: every change up to here is in the view. It is below every expunge that is held back.
@@ -270,7 +274,7 @@ impl MailboxView {
     }
 
     /// Stops showing and claiming `\Recent`, as if the view had been opened with [`Account::select_without_recent`].
-    pub fn forget_recent(&mut self) {
+    pub fn disable_recent(&mut self) {
         (self.supports_recent, self.recent) = (false, Vec::new());
     }
 
@@ -298,7 +302,10 @@ impl MailboxView {
             Vec::new()
         };
         let keywords_before = self.selected.keywords.len();
-        if refreshed.keywords.is_none_or(|keywords| keywords > keywords_before) {
+        if refreshed
+            .keyword_count
+            .is_none_or(|keywords| keywords > keywords_before)
+        {
             self.selected.keywords = account.mailbox(mailbox, Freshness::Seen).await?.keywords;
         }
         let end = uid_end(&refreshed.version.entries);
@@ -310,8 +317,8 @@ impl MailboxView {
             None
         };
         self.synced = refreshed.version;
-        let mut updates = self.show_synced(claimed, expunges);
-        updates.keywords = self.selected.keywords.len() > keywords_before;
+        let mut updates = self.apply_synced(claimed, expunges);
+        updates.has_new_keywords = self.selected.keywords.len() > keywords_before;
         updates.modseqs = modseqs;
         if expunges == Expunges::Report || self.entries.is_clone_of(&self.synced.entries) {
             self.shown_modseq = self.synced_modseq();
@@ -321,13 +328,13 @@ impl MailboxView {
     }
 
     /// The modseqs of the messages whose flags differ in `newer`.
-    async fn modseqs_in(&self, newer: &Version) -> Result<Vec<(Uid, ModSeq)>, StoreError> {
-        let known = newer.known.modseq;
+    async fn modseqs_in(&self, newer: &ListVersion) -> Result<Vec<(Uid, ModSeq)>, StoreError> {
+        let max_modseq = newer.position.modseq;
         let changed = self
             .entries
             .differences(&newer.entries)
             .filter_map(|difference| match difference {
-                Difference::Changed(_, entry) => Some((entry.uid, known)),
+                Difference::Changed(_, entry) => Some((entry.uid, max_modseq)),
                 Difference::Added(_) | Difference::Removed(..) => None,
             });
         let mut changed: Vec<_> = changed.collect();
@@ -337,7 +344,9 @@ impl MailboxView {
                 .history(self.mailbox(), self.synced_modseq(), |_| false)
                 .await?;
             for (uid, modseq) in &mut changed {
-                *modseq = history.modseq_of(*uid).map_or(known, |stored| stored.min(known));
+                *modseq = history
+                    .modseq_of(*uid)
+                    .map_or(max_modseq, |stored| stored.min(max_modseq));
             }
         }
         Ok(changed)
@@ -359,7 +368,7 @@ impl MailboxView {
     }
 
     /// Applies those changes of `synced` that may be reported to the client.
-    fn show_synced(&mut self, claimed: Option<ClaimedRecent>, expunges: Expunges) -> Updates {
+    fn apply_synced(&mut self, claimed: Option<ClaimedRecent>, expunges: Expunges) -> Updates {
         let mut updates = Updates::default();
         let (shown, live) = (&self.entries, &self.synced.entries);
         if shown.is_clone_of(live) {
@@ -376,14 +385,14 @@ impl MailboxView {
             match difference {
                 _ if !may_report(&difference) => reports_all = false,
                 Difference::Added(_) => has_grown = true,
-                Difference::Changed(at, _) => updates.flags.push(at - removed),
-                Difference::Removed(at, _) => {
-                    updates.expunged.push(at);
+                Difference::Changed(position, _) => updates.flags.push(position - removed),
+                Difference::Removed(position, _) => {
+                    updates.expunged.push(position);
                     removed += 1;
                 }
             }
         }
-        updates.before = (removed > 0).then(|| shown.clone());
+        updates.previous_list = (removed > 0).then(|| shown.clone());
         self.entries = if reports_all {
             live.clone()
         } else {

@@ -50,26 +50,28 @@ impl Quota {
 
     /// Returns the bytes that the quota would charge for `additional`, if they exceed the free quota.
     #[must_use]
-    pub fn bytes_over_quota(&self, more: Amount) -> Option<u64> {
-        let least = (self.messages + more.messages) * CHARGED_BYTES_MIN;
-        let by_count = least.saturating_sub(self.used_bytes);
-        let needed = more.bytes.max(by_count.min(more.messages * CHARGED_BYTES_MIN));
-        (needed > self.quota_bytes?.saturating_sub(self.used_bytes)).then_some(needed)
+    pub fn bytes_over_quota(&self, additional: Amount) -> Option<u64> {
+        let min_charged_bytes = (self.messages + additional.messages) * CHARGED_BYTES_MIN;
+        let min_charge_increase = min_charged_bytes.saturating_sub(self.used_bytes);
+        let charged_bytes = additional
+            .bytes
+            .max(min_charge_increase.min(additional.messages * CHARGED_BYTES_MIN));
+        (charged_bytes > self.quota_bytes?.saturating_sub(self.used_bytes)).then_some(charged_bytes)
     }
 
     /// Checks that `additional` may be appended to a mailbox that has `in_mailbox` messages.
     ///
     /// # Errors
     /// The limit that would be exceeded.
-    pub(crate) fn check_append(&self, in_mailbox: u32, more: Amount) -> Result<(), Rejection> {
-        if !self.fits_bytes(more.bytes) {
+    pub(crate) fn check_append(&self, in_mailbox: u32, additional: Amount) -> Result<(), Rejection> {
+        if !self.fits_bytes(additional.bytes) {
             return Err(Rejection::OverQuota);
         }
         let level = self.is_at_message_limit.map_or(Level::FIRST, |_| Level::ACCOUNT_RULES);
         check_counts(
             level,
-            self.messages + more.messages,
-            u64::from(in_mailbox) + more.messages,
+            self.messages + additional.messages,
+            u64::from(in_mailbox) + additional.messages,
         )
     }
 
@@ -87,14 +89,14 @@ impl GroupQuery for GetAccount {
         let is_full = |in_inbox: u64| check_counts(level, row.messages + 1, in_inbox + 1).is_err();
         // Every RCPT runs this query, so the INBOX row is read only if the account has enough messages to fill its INBOX. Few
         // accounts do.
-        let has_most = is_full(row.messages) && is_full(mailbox_row(rows, self.account, INBOX)?.messages.into());
+        let is_at_limit = is_full(row.messages) && is_full(mailbox_row(rows, self.account, INBOX)?.messages.into());
         Ok(Quota {
             quota_bytes: row.quota_bytes,
             used_bytes: row.charged().charged_bytes(level),
             messages: row.messages,
             modseq: row.modseq,
             suppressed: row.suppressed,
-            is_at_message_limit: (level >= Level::ACCOUNT_RULES).then_some(has_most),
+            is_at_message_limit: (level >= Level::ACCOUNT_RULES).then_some(is_at_limit),
         })
     }
 }

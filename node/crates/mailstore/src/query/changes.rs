@@ -54,13 +54,13 @@ pub struct Changes {
     pub vanished: Vec<Uid>,
     /// The position after this page.
     #[n(2)]
-    pub through: Position,
+    pub end_position: Position,
     /// Whether there may be more changes.
     #[n(3)]
-    pub more: bool,
+    pub has_more: bool,
     /// The number of keywords in the mailbox.
     #[n(4)]
-    pub keywords: u32,
+    pub keyword_count: u32,
     /// The tombstones of expunges up to this modseq may be gone. A caller at an earlier position must reload the whole mailbox.
     #[n(5)]
     pub tombstone_floor: ModSeq,
@@ -81,8 +81,8 @@ impl Changes {
     /// Whether the group may have dropped the tombstones of expunges after `position`. A page may end among the expunges of one
     /// modseq.
     #[must_use]
-    pub fn has_gap_after(&self, known: Position) -> bool {
-        known < Position::after(self.tombstone_floor)
+    pub fn has_gap_after(&self, position: Position) -> bool {
+        position < Position::after(self.tombstone_floor)
     }
 
     /// Messages that are new or have changed flags.
@@ -114,22 +114,22 @@ impl GroupQuery for GetChanges {
         } else {
             Vec::new()
         };
-        let more = found.len() == PAGE_ROWS;
+        let has_more = found.len() == PAGE_ROWS;
         let mut changes = Changes {
             changed: Vec::new(),
             vanished: Vec::new(),
-            through: self.since.max(latest),
-            more,
-            keywords: u32::try_from(keywords).unwrap_or(u32::MAX),
+            end_position: self.since.max(latest),
+            has_more,
+            keyword_count: u32::try_from(keywords).unwrap_or(u32::MAX),
             tombstone_floor: row.tombstone_floor,
             first_recent: row.first_recent,
         };
-        for (key, what) in found {
+        for (key, change_kind) in found {
             let (modseq, uid) = key::change_of(&key).ok_or_else(|| missing("position of a change"))?;
-            if more {
-                changes.through = Position { modseq, uid: uid.get() };
+            if has_more {
+                changes.end_position = Position { modseq, uid: uid.get() };
             }
-            if what == EXPUNGED {
+            if change_kind == EXPUNGED {
                 changes.vanished.push(uid);
             } else {
                 let row = hot_row(rows, account, mailbox, uid)?.ok_or_else(|| missing("hot row"))?;

@@ -45,8 +45,8 @@ pub struct CheckReport {
 }
 
 impl CheckReport {
-    fn expect(&mut self, holds: bool, finding: impl FnOnce() -> String) {
-        if !holds && self.findings.len() < FINDINGS_MAX {
+    fn expect(&mut self, condition: bool, finding: impl FnOnce() -> String) {
+        if !condition && self.findings.len() < FINDINGS_MAX {
             self.findings.push(finding());
         }
     }
@@ -57,7 +57,7 @@ impl GroupQuery for CheckAccount {
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<CheckReport, Failure> {
         let account = account_row(rows, self.account)?;
-        let all = all_mailboxes(rows, self.account)?;
+        let mailboxes = all_mailboxes(rows, self.account)?;
         let mut check = Check {
             rows,
             account: self.account,
@@ -65,7 +65,7 @@ impl GroupQuery for CheckAccount {
             references: BTreeMap::new(),
         };
         for table in AccountTable::ALL {
-            check.table(*table, &account, &all)?;
+            check.table(*table, &account, &mailboxes)?;
         }
         check.bodies()?;
         check.report.references = check.references.iter().map(|(body, count)| (body.0, *count)).collect();
@@ -85,17 +85,17 @@ impl<R: Rows> Check<'_, R> {
         &mut self,
         table: AccountTable,
         account: &AccountRow,
-        all: &BTreeMap<MailboxId, MailboxRow>,
+        mailboxes: &BTreeMap<MailboxId, MailboxRow>,
     ) -> Result<(), Failure> {
         use AccountTable as T;
         match table {
-            T::Account => self.totals(account, all),
-            T::Mailbox => all.values().try_for_each(|row| self.mailbox(account, row))?,
-            T::Name => self.names(account, all)?,
+            T::Account => self.totals(account, mailboxes),
+            T::Mailbox => mailboxes.values().try_for_each(|row| self.mailbox(account, row))?,
+            T::Name => self.names(account, mailboxes)?,
             T::RetainedBody => self.retained(account)?,
             T::BodylessTombstone => self.bare_tombstones()?,
-            T::Entry => self.metadata(all)?,
-            T::Deletion => self.deleted(all)?,
+            T::Entry => self.metadata(mailboxes)?,
+            T::Deletion => self.deleted(mailboxes)?,
             // Checked together with one of the tables above.
             T::Subscription
             | T::Hot
@@ -115,9 +115,9 @@ impl<R: Rows> Check<'_, R> {
         Ok(())
     }
 
-    fn totals(&mut self, account: &AccountRow, all: &BTreeMap<MailboxId, MailboxRow>) {
-        let messages: u64 = all.values().map(|row| u64::from(row.messages)).sum();
-        let bytes: u64 = all.values().map(|row| row.bytes).sum();
+    fn totals(&mut self, account: &AccountRow, mailboxes: &BTreeMap<MailboxId, MailboxRow>) {
+        let messages: u64 = mailboxes.values().map(|row| u64::from(row.messages)).sum();
+        let bytes: u64 = mailboxes.values().map(|row| row.bytes).sum();
         let report = &mut self.report;
         report.expect(account.messages == messages, || {
             format!("account counts {} messages, its mailboxes {messages}", account.messages)
@@ -130,35 +130,35 @@ impl<R: Rows> Check<'_, R> {
         report.expect(overdraft.is_within(account.usage()), || {
             "the overdraft is more than the account holds".to_owned()
         });
-        let (counted, restored) = (account.restores.unwrap_or_default().total, restored_sum(all));
+        let (counted, restored) = (account.restores.unwrap_or_default().total, restored_sum(mailboxes));
         report.expect(counted == restored, || {
             format!("account counts {counted:?} as restored, there are {restored:?}")
         });
         let mut chosen = BTreeSet::new();
-        for special in all.values().flat_map(|row| row.chosen_uses.iter().flatten()) {
+        for special in mailboxes.values().flat_map(|row| row.chosen_uses.iter().flatten()) {
             report.expect(chosen.insert(special), || {
                 format!("two mailboxes are chosen for {}", special.attribute())
             });
         }
     }
 
-    fn names(&mut self, account: &AccountRow, all: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
+    fn names(&mut self, account: &AccountRow, mailboxes: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
         let report = &mut self.report;
         report.mailboxes = account.mailboxes;
-        report.expect(all.contains_key(&INBOX), || "there is no INBOX".to_owned());
-        report.expect(account.mailboxes as usize == all.len(), || {
+        report.expect(mailboxes.contains_key(&INBOX), || "there is no INBOX".to_owned());
+        report.expect(account.mailboxes as usize == mailboxes.len(), || {
             format!(
                 "account counts {} mailboxes, there are {}",
                 account.mailboxes,
-                all.len()
+                mailboxes.len()
             )
         });
-        let named = full_names(all);
-        report.expect(named.len() == all.len(), || {
+        let named = full_names(mailboxes);
+        report.expect(named.len() == mailboxes.len(), || {
             "a mailbox has a broken chain of parents".to_owned()
         });
-        let mut seen = BTreeSet::new();
-        for row in all.values() {
+        let mut uid_validities = BTreeSet::new();
+        for row in mailboxes.values() {
             let name_key = key::name(self.account, row.parent, &row.leaf);
             let named: Option<MailboxId> = self.rows.row("name row", &name_key)?;
             report.expect(named == Some(row.id), || {
@@ -167,7 +167,7 @@ impl<R: Rows> Check<'_, R> {
             report.expect(row.id != TOP && row.id <= account.mailbox_id, || {
                 format!("mailbox {} has an id that was never assigned", row.id)
             });
-            report.expect(seen.insert(row.uid_validity), || {
+            report.expect(uid_validities.insert(row.uid_validity), || {
                 format!("mailbox {} shares its UIDVALIDITY", row.id)
             });
             report.expect(row.uid_validity.get() <= account.uid_validity, || {
@@ -175,8 +175,8 @@ impl<R: Rows> Check<'_, R> {
             });
         }
         let names = self.rows.rows(&key::names(self.account), usize::MAX)?.len();
-        report.expect(names == all.len(), || {
-            format!("{names} names for {} mailboxes", all.len())
+        report.expect(names == mailboxes.len(), || {
+            format!("{names} names for {} mailboxes", mailboxes.len())
         });
         let subscriptions = self.rows.rows(&key::subscriptions(self.account), usize::MAX)?.len();
         report.expect(account.subscriptions as usize == subscriptions, || {
@@ -188,7 +188,7 @@ impl<R: Rows> Check<'_, R> {
         Ok(())
     }
 
-    fn metadata(&mut self, all: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
+    fn metadata(&mut self, mailboxes: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
         let mut sums = MetadataRow::default();
         for (mailbox, name, row) in entries(self.rows, self.account, None)? {
             let value = entry_value(self.rows, self.account, mailbox, &name)?;
@@ -196,9 +196,10 @@ impl<R: Rows> Check<'_, R> {
             self.report.expect(bytes == Some(row.bytes), || {
                 format!("an entry of mailbox {mailbox} has no value, or a wrong size")
             });
-            self.report.expect(mailbox == TOP || all.contains_key(&mailbox), || {
-                format!("mailbox {mailbox} is gone and has an entry")
-            });
+            self.report
+                .expect(mailbox == TOP || mailboxes.contains_key(&mailbox), || {
+                    format!("mailbox {mailbox} is gone and has an entry")
+                });
             sums.entries += 1;
             sums.bytes += row.bytes;
         }
@@ -215,7 +216,10 @@ impl<R: Rows> Check<'_, R> {
         let mut counted = (0_u32, 0_u32, 0_u32, 0_u64);
         let mut changes = BTreeSet::new();
         let keywords = keywords_row(self.rows, self.account, mailbox)?.keywords.len();
-        for (row_key, bytes) in self.rows.rows(&key::hots(self.account, mailbox, 0), usize::MAX)? {
+        for (row_key, bytes) in self
+            .rows
+            .rows(&key::hot_rows_from(self.account, mailbox, 0), usize::MAX)?
+        {
             let uid = key::uid_of(&row_key).ok_or_else(|| missing("uid of a hot row"))?;
             let hot = HotRow::from_bytes(&bytes)?;
             counted.0 += 1;
@@ -261,7 +265,7 @@ impl<R: Rows> Check<'_, R> {
             .as_ref()
             .and_then(|cold| cold.pop3.as_ref())
             .map(|pop3| pop3.uidl.clone());
-        let uidl_known = match &uidl {
+        let is_uidl_indexed = match &uidl {
             Some(uidl) => self.rows.row("uidl row", &key::uidl(self.account, mailbox, uidl))? == Some(uid),
             None => !hot.has_pop3_identity,
         };
@@ -277,7 +281,7 @@ impl<R: Rows> Check<'_, R> {
         report.expect(hot.keywords.iter().all(|number| number < keywords), || {
             format!("{} has a keyword that is not registered in its mailbox", name())
         });
-        report.expect(uidl_known, || format!("{} is missing from the UIDL index", name()));
+        report.expect(is_uidl_indexed, || format!("{} is missing from the UIDL index", name()));
         let size = cold
             .as_ref()
             .zip(body)
@@ -290,12 +294,12 @@ impl<R: Rows> Check<'_, R> {
     }
 
     fn tombstone(&mut self, row: &MailboxRow, uid: Uid, tombstone: &TombstoneRow) -> Result<(), Failure> {
-        let live = self.rows.bytes(&key::hot(self.account, row.id, uid))?.is_some();
+        let is_live = self.rows.bytes(&key::hot(self.account, row.id, uid))?.is_some();
         if tombstone.retained.is_some() {
             *self.references.entry(tombstone.body).or_default() += 1;
         }
         let report = &mut self.report;
-        report.expect(!live, || {
+        report.expect(!is_live, || {
             format!("message {uid} of mailbox {} is both live and expunged", row.id)
         });
         report.expect(u64::from(uid.get()) < row.uid_next, || {
@@ -311,9 +315,9 @@ impl<R: Rows> Check<'_, R> {
     ) -> Result<(), Failure> {
         let mut found = BTreeSet::new();
         let range = key::changes(self.account, mailbox, mail_model::ModSeq(0), 0);
-        for (row_key, what) in self.rows.rows(&range, usize::MAX)? {
+        for (row_key, change_kind) in self.rows.rows(&range, usize::MAX)? {
             let (modseq, uid) = key::change_of(&row_key).ok_or_else(|| missing("position of a change"))?;
-            found.insert((modseq, uid, what == EXPUNGED));
+            found.insert((modseq, uid, change_kind == EXPUNGED));
         }
         self.report.expect(found == *expected, || {
             format!("the changes of mailbox {mailbox} do not match its messages")
@@ -332,9 +336,9 @@ impl<R: Rows> Check<'_, R> {
             let tombstone: Option<TombstoneRow> = self
                 .rows
                 .row("tombstone", &key::tombstone(self.account, mailbox, uid))?;
-            let is_kept = tombstone.is_some_and(|row| row.retained.is_some() && row.modseq == modseq);
+            let is_retained = tombstone.is_some_and(|row| row.retained.is_some() && row.modseq == modseq);
             let is_in_range = account.retained.is_some_and(|total| total.since <= modseq);
-            self.report.expect(is_kept && is_in_range, || {
+            self.report.expect(is_retained && is_in_range, || {
                 format!("message {uid} of mailbox {mailbox} is wrongly listed as retained")
             });
         }
@@ -346,7 +350,7 @@ impl<R: Rows> Check<'_, R> {
     }
 
     fn bare_tombstones(&mut self) -> Result<(), Failure> {
-        let remains = deletion_counters_row(self.rows, self.account)?;
+        let counters = deletion_counters_row(self.rows, self.account)?;
         for (row_key, bytes) in self
             .rows
             .rows(&key::bare_tombstones(self.account, 0..u64::MAX), usize::MAX)?
@@ -356,8 +360,9 @@ impl<R: Rows> Check<'_, R> {
             let tombstone: Option<TombstoneRow> = self
                 .rows
                 .row("tombstone", &key::tombstone(self.account, mailbox, uid))?;
-            let is_bare = tombstone.is_some_and(|row| row.retained.is_none() && row.bare == Some(number));
-            let is_in_range = (remains.bare_from..remains.bare_next).contains(&number);
+            let is_bare =
+                tombstone.is_some_and(|row| row.retained.is_none() && row.bare_tombstone_number == Some(number));
+            let is_in_range = (counters.bare_from..counters.bare_next).contains(&number);
             self.report.expect(is_bare && is_in_range, || {
                 format!("tombstone {uid} of mailbox {mailbox} is wrongly numbered")
             });
@@ -365,16 +370,16 @@ impl<R: Rows> Check<'_, R> {
         Ok(())
     }
 
-    fn deleted(&mut self, all: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
+    fn deleted(&mut self, mailboxes: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
         let total = deleted_total(self.rows, self.account)?;
         let (mut mail, mut deletions) = (Amount::default(), Amount::default());
-        for deletion in Deletion::since(self.rows, self.account, mail_model::ModSeq(0), usize::MAX)? {
+        for deletion in Deletion::list_since(self.rows, self.account, mail_model::ModSeq(0), usize::MAX)? {
             let (modseq, row) = (deletion.modseq, &deletion.row);
             let (mut found, mut is_intact) = (Amount::default(), true);
             for (uid, hot) in deletion.messages(self.rows, 0, usize::MAX)? {
                 *self.references.entry(hot.body).or_default() += 1;
                 found = found.plus(Amount::of(&hot));
-                let cold = key::cold(self.account, row.place.mailbox, uid);
+                let cold = key::cold(self.account, row.location.mailbox, uid);
                 is_intact &= !row.is_mailbox_deletion || self.rows.bytes(&cold)?.is_some();
                 is_intact &= uid.get() >= row.from_uid && deletion.keywords(&hot).len() == hot.keywords.len();
             }
@@ -386,10 +391,10 @@ impl<R: Rows> Check<'_, R> {
             });
             report.expect(is_indexed, || format!("deletion {modseq} would never be purged"));
             report.expect(
-                !row.is_mailbox_deletion || !all.contains_key(&row.place.mailbox),
-                || format!("mailbox {} is both live and deleted", row.place.mailbox),
+                !row.is_mailbox_deletion || !mailboxes.contains_key(&row.location.mailbox),
+                || format!("mailbox {} is both live and deleted", row.location.mailbox),
             );
-            (mail, deletions) = (mail.plus(found), deletions.plus(row.own_amount()));
+            (mail, deletions) = (mail.plus(found), deletions.plus(row.row_charge()));
         }
         self.report
             .expect((total.mail, total.deletions) == (mail, deletions), || {
@@ -403,9 +408,10 @@ impl<R: Rows> Check<'_, R> {
             let row: Option<BodyRow> = self.rows.row("body row", &key::body(*body))?;
             let structure = self.rows.bytes(&key::structure(*body))?;
             // Other accounts of the group may share the body.
-            let enough = row.is_some_and(|row| row.references >= *count);
-            self.report
-                .expect(enough, || format!("body {body} has fewer references than messages"));
+            let has_enough_references = row.is_some_and(|row| row.references >= *count);
+            self.report.expect(has_enough_references, || {
+                format!("body {body} has fewer references than messages")
+            });
             self.report
                 .expect(structure.is_some(), || format!("body {body} has no structure"));
         }

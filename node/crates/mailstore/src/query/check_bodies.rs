@@ -9,7 +9,7 @@ use mail_model::{AccountId, Level, LogIndex};
 use minicbor::{Decode, Encode};
 use replication::KeyRange;
 
-use crate::limits::{CHECKED_ROWS, FINDINGS_MAX};
+use crate::limits::{CHECK_BATCH_ROWS, FINDINGS_MAX};
 use crate::query::GroupQuery;
 use crate::record::{
     Amount, BodyRow, Due, ErasedRow, HotRow, OutboundMessage, OutboundRow, OutboundSummary, QueuedRow, StoredSenderRow,
@@ -41,17 +41,17 @@ impl GroupQuery for CheckBodies {
     type Reply = BodiesReport;
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<BodiesReport, Failure> {
-        let mut held = BodyReferences::default();
+        let mut references = BodyReferences::default();
         let mut report = BodiesReport::default();
-        add_messages(rows, &mut held, &mut report)?;
-        add_tombstones(rows, &mut held)?;
-        add_deleted(rows, &mut held, &mut report)?;
-        add_queued(rows, &mut held, &mut report)?;
-        add_outbound(rows, &mut held, &mut report)?;
-        add_undeliverable(rows, &mut held, &mut report)?;
+        add_messages(rows, &mut references, &mut report)?;
+        add_tombstones(rows, &mut references)?;
+        add_deleted(rows, &mut references, &mut report)?;
+        add_queued(rows, &mut references, &mut report)?;
+        add_outbound(rows, &mut references, &mut report)?;
+        add_undeliverable(rows, &mut references, &mut report)?;
         check_stored_senders(rows, &mut report)?;
-        report.references = held.0.len() as u64;
-        let mut pieces = compare_bodies(rows, &held.in_order(), &mut report)?;
+        report.references = references.0.len() as u64;
+        let mut pieces = compare_bodies(rows, &references.into_sorted(), &mut report)?;
         add_uploaded(rows, &mut pieces)?;
         pieces.sort_unstable();
         compare_pieces(rows, pieces, &mut report)?;
@@ -69,19 +69,19 @@ impl BodyReferences {
         self.0.push(body);
     }
 
-    fn in_order(mut self) -> Vec<LogIndex> {
+    fn into_sorted(mut self) -> Vec<LogIndex> {
         self.0.sort_unstable();
         self.0
     }
 }
 
 /// A message's account must exist or be in the process of erasure.
-fn add_messages(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
-    let mut seen = None;
-    for_each_row(rows, key::all_hots(), |row_key, row| {
-        held.add(HotRow::from_bytes(row)?.body);
+fn add_messages(rows: &impl Rows, references: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
+    let mut previous_account = None;
+    for_each_row(rows, key::all_hot_rows(), |row_key, row| {
+        references.add(HotRow::from_bytes(row)?.body);
         let account = key::account_of(row_key).ok_or_else(|| missing("account of a hot row"))?;
-        if seen.replace(account) != Some(account) && !account_exists(rows, account)? {
+        if previous_account.replace(account) != Some(account) && !account_exists(rows, account)? {
             report.add_finding(|| format!("messages exist for the unknown account {account}"));
         }
         Ok(())
@@ -93,16 +93,16 @@ fn account_exists(rows: &impl Rows, account: AccountId) -> Result<bool, Failure>
 }
 
 fn is_being_erased(rows: &impl Rows, account: AccountId) -> Result<bool, Failure> {
-    let mark: Option<ErasedRow> = rows.row("mark of an erased account", &key::erased(account))?;
-    Ok(mark.is_some_and(|mark| mark.last_removed_key.is_some()))
+    let marker: Option<ErasedRow> = rows.row("mark of an erased account", &key::erased(account))?;
+    Ok(marker.is_some_and(|marker| marker.last_removed_key.is_some()))
 }
 
 /// A tombstone holds its body as long as it keeps the rows of its message.
-fn add_tombstones(rows: &impl Rows, held: &mut BodyReferences) -> Result<(), Failure> {
+fn add_tombstones(rows: &impl Rows, references: &mut BodyReferences) -> Result<(), Failure> {
     for_each_row(rows, key::all_tombstones(), |_, row| {
         let tombstone: TombstoneRow = codec::decode("tombstone", row)?;
         if tombstone.retained.is_some() {
-            held.add(tombstone.body);
+            references.add(tombstone.body);
         }
         Ok(())
     })
@@ -110,12 +110,12 @@ fn add_tombstones(rows: &impl Rows, held: &mut BodyReferences) -> Result<(), Fai
 
 /// An expunged message that is retained for undelete holds its body. The message must belong to a deletion, and so must each row
 /// of the age index.
-fn add_deleted(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
-    let mut seen = None;
+fn add_deleted(rows: &impl Rows, references: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
+    let mut previous_deletion = None;
     for_each_row(rows, key::all_deleted_messages(), |row_key, row| {
-        held.add(deleted_hot_row(row)?.body);
+        references.add(deleted_hot_row(row)?.body);
         let (account, modseq) = key::deleted_message_of(row_key).ok_or_else(|| missing("name of a deleted message"))?;
-        if seen.replace((account, modseq)) != Some((account, modseq))
+        if previous_deletion.replace((account, modseq)) != Some((account, modseq))
             && rows.bytes(&key::deletion(account, modseq))?.is_none()
             && !is_being_erased(rows, account)?
         {
@@ -135,14 +135,17 @@ fn add_deleted(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesR
 }
 
 /// A queued delivery holds its body, and must have a due row.
-fn add_queued(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
+fn add_queued(rows: &impl Rows, references: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
     let (mut deliveries, mut due) = (0_u64, 0_u64);
     for_each_row(rows, key::all_queued(), |row_key, row| {
         let (key, delivery) = key::queued_of(row_key).ok_or_else(|| missing("name in a queue row"))?;
         let row: QueuedRow = codec::decode("queue row", row)?;
-        held.add(row.body);
+        references.add(row.body);
         deliveries += 1;
-        if rows.bytes(&key::queue_due(row.next_ms, key, delivery))?.is_none() {
+        if rows
+            .bytes(&key::queue_due(row.next_attempt_ms, key, delivery))?
+            .is_none()
+        {
             report.add_finding(|| format!("queued delivery {delivery} is never due"));
         }
         Ok(())
@@ -158,28 +161,28 @@ fn add_queued(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesRe
 }
 
 /// An outbound message holds its body. Its rows must be in their sub-queues and counted in the summary.
-fn add_outbound(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
-    let (mut of_messages, mut in_sub_queues, mut found) = (0, 0, OutboundSummary::default());
+fn add_outbound(rows: &impl Rows, references: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
+    let (mut rows_in_messages, mut in_sub_queues, mut found) = (0, 0, OutboundSummary::default());
     for_each_row(rows, key::outbound_messages(), |_, message| {
         let message: OutboundMessage = codec::decode("outbound message", message)?;
-        held.add(message.body);
-        message.bounced.iter().for_each(|bounced| held.add(bounced.body));
-        of_messages += u64::from(message.rows);
+        references.add(message.body);
+        message.bounced.iter().for_each(|bounced| references.add(bounced.body));
+        rows_in_messages += u64::from(message.rows);
         Ok(())
     })?;
     for_each_row(rows, key::outbound_rows_from(0), |row_key, row| {
-        let name = key::outbound_id_of(row_key).ok_or_else(|| missing("name of an outbound row"))?;
+        let id = key::outbound_id_of(row_key).ok_or_else(|| missing("name of an outbound row"))?;
         let row: OutboundRow = codec::decode("outbound row", row)?;
         found.rows += 1;
         found.held += u64::from(row.hold.is_some());
-        found.oldest_ms.get_or_insert(name.queued_ms);
-        if rows.bytes(&key::outbound_message(name))?.is_none() {
-            report.add_finding(|| format!("outbound message {} is missing", name.delivery));
+        found.oldest_ms.get_or_insert(id.queued_ms);
+        if rows.bytes(&key::outbound_message(id))?.is_none() {
+            report.add_finding(|| format!("outbound message {} is missing", id.delivery));
         }
-        if let Some((lane, due_ms)) = row.queue_position() {
-            found.add_row(lane, due_ms);
-            if rows.bytes(&key::sub_queue_entry(lane, due_ms, name))?.is_none() {
-                report.add_finding(|| format!("outbound message {} is never due", name.delivery));
+        if let Some((sub_queue, due_ms)) = row.queue_position() {
+            found.add_row(sub_queue, due_ms);
+            if rows.bytes(&key::sub_queue_entry(sub_queue, due_ms, id))?.is_none() {
+                report.add_finding(|| format!("outbound message {} is never due", id.delivery));
             }
         }
         Ok(())
@@ -188,26 +191,32 @@ fn add_outbound(rows: &impl Rows, held: &mut BodyReferences, report: &mut Bodies
         in_sub_queues += 1;
         Ok(())
     })?;
-    if of_messages != found.rows || in_sub_queues != found.sub_queues.iter().map(|lane| lane.rows).sum::<u64>() {
+    if rows_in_messages != found.rows
+        || in_sub_queues != found.sub_queues.iter().map(|sub_queue| sub_queue.rows).sum::<u64>()
+    {
         report.add_finding(|| {
             format!(
-                "{} outbound rows; messages count {of_messages}, sub-queues have {in_sub_queues}",
+                "{} outbound rows; messages count {rows_in_messages}, sub-queues have {in_sub_queues}",
                 found.rows
             )
         });
     }
-    if !outbound_summary(rows)?.describes(&found) {
+    if !outbound_summary(rows)?.is_consistent_with(&found) {
         report.add_finding(|| "the summary of the outbound queue differs from its rows".to_owned());
     }
     Ok(())
 }
 
 /// An undeliverable message holds its body, and the total counts it.
-fn add_undeliverable(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
+fn add_undeliverable(
+    rows: &impl Rows,
+    references: &mut BodyReferences,
+    report: &mut BodiesReport,
+) -> Result<(), Failure> {
     let mut found = Amount::default();
     for_each_row(rows, key::all_undeliverable(), |_, row| {
         let message: Undeliverable = codec::decode("undeliverable message", row)?;
-        held.add(message.body);
+        references.add(message.body);
         found = found.plus(message.amount());
         Ok(())
     })?;
@@ -230,16 +239,20 @@ fn check_stored_senders(rows: &impl Rows, report: &mut BodiesReport) -> Result<(
 }
 
 /// Compares the bodies with the references to them, both in order; returns the pieces that have rows of their own.
-fn compare_bodies(rows: &impl Rows, held: &[LogIndex], report: &mut BodiesReport) -> Result<Vec<LogIndex>, Failure> {
+fn compare_bodies(
+    rows: &impl Rows,
+    references: &[LogIndex],
+    report: &mut BodiesReport,
+) -> Result<Vec<LogIndex>, Failure> {
     let mut pieces = Vec::new();
-    let mut left = held;
+    let mut remaining = references;
     for_each_row(rows, key::bodies_from(LogIndex(0)), |row_key, row| {
         let body = key::index_of(row_key).ok_or_else(|| missing("number of a body"))?;
         let row: BodyRow = codec::decode("body row", row)?;
         report.bodies += 1;
-        left = report.report_dangling(left, body);
-        let count = left.iter().take_while(|of| **of == body).count();
-        left = &left[count..];
+        remaining = report.report_dangling(remaining, body);
+        let count = remaining.iter().take_while(|reference| **reference == body).count();
+        remaining = &remaining[count..];
         if count == 0 {
             report.add_finding(|| format!("body {body} is stored, but no message refers to it"));
         } else if row.references as usize != count {
@@ -251,7 +264,7 @@ fn compare_bodies(rows: &impl Rows, held: &[LogIndex], report: &mut BodiesReport
         pieces.extend(row.pieces.iter().skip(1).map(|piece| piece.blob));
         Ok(())
     })?;
-    report.report_dangling(left, LogIndex(u64::MAX));
+    report.report_dangling(remaining, LogIndex(u64::MAX));
     Ok(pieces)
 }
 
@@ -265,18 +278,18 @@ fn add_uploaded(rows: &impl Rows, pieces: &mut Vec<LogIndex>) -> Result<(), Fail
 }
 
 fn compare_pieces(rows: &impl Rows, pieces: Vec<LogIndex>, report: &mut BodiesReport) -> Result<(), Failure> {
-    let mut left = pieces.into_iter().peekable();
+    let mut remaining = pieces.into_iter().peekable();
     for_each_row(rows, key::pieces_from(LogIndex(0)), |row_key, _| {
         let piece = key::index_of(row_key).ok_or_else(|| missing("number of a piece"))?;
-        while let Some(lost) = left.next_if(|of| *of < piece) {
+        while let Some(lost) = remaining.next_if(|expected| *expected < piece) {
             report.add_finding(|| format!("piece {lost} of a body or upload is missing"));
         }
-        if left.next_if_eq(&piece).is_none() {
+        if remaining.next_if_eq(&piece).is_none() {
             report.add_finding(|| format!("piece {piece} is stored, but belongs to no body or upload"));
         }
         Ok(())
     })?;
-    for lost in left {
+    for lost in remaining {
         report.add_finding(|| format!("piece {lost} of a body or upload is missing"));
     }
     Ok(())
@@ -284,12 +297,12 @@ fn compare_pieces(rows: &impl Rows, pieces: Vec<LogIndex>, report: &mut BodiesRe
 
 impl BodiesReport {
     /// Reports the references below `body` as dangling, and returns the remaining ones.
-    fn report_dangling<'h>(&mut self, held: &'h [LogIndex], body: LogIndex) -> &'h [LogIndex] {
-        let (before, from) = held.split_at(held.partition_point(|of| *of < body));
-        for same in before.chunk_by(|one, other| one == other) {
+    fn report_dangling<'h>(&mut self, references: &'h [LogIndex], body: LogIndex) -> &'h [LogIndex] {
+        let (dangling, remaining) = references.split_at(references.partition_point(|reference| *reference < body));
+        for same in dangling.chunk_by(|one, other| one == other) {
             self.add_finding(|| format!("body {} is missing, but {} rows refer to it", same[0], same.len()));
         }
-        from
+        remaining
     }
 
     fn add_finding(&mut self, finding: impl FnOnce() -> String) {
@@ -306,7 +319,7 @@ fn for_each_row<R: Rows>(
     mut visit: impl FnMut(&[u8], &[u8]) -> Result<(), Failure>,
 ) -> Result<(), Failure> {
     loop {
-        let page: Vec<Row> = rows.rows(&range, CHECKED_ROWS)?;
+        let page: Vec<Row> = rows.rows(&range, CHECK_BATCH_ROWS)?;
         for (key, row) in &page {
             visit(key, row)?;
         }

@@ -45,7 +45,7 @@ pub struct DeletedPart {
     pub deleted_ms: u64,
     /// Their former mailbox.
     #[n(2)]
-    pub place: MailboxLocation,
+    pub location: MailboxLocation,
     /// The mailbox itself was deleted.
     #[n(3)]
     pub is_mailbox_deletion: bool,
@@ -80,7 +80,7 @@ impl GroupQuery for GetDeleted {
     fn run(&self, rows: &impl Rows, _: Level) -> Result<DeletedPage, Failure> {
         account_row(rows, self.account)?;
         let (first, first_uid) = self.from;
-        let deletions = Deletion::since(rows, self.account, first, DELETIONS_PER_PAGE)?;
+        let deletions = Deletion::list_since(rows, self.account, first, DELETIONS_PER_PAGE)?;
         let last = deletions.get(DELETIONS_PER_PAGE - 1);
         let mut page = DeletedPage {
             parts: Vec::new(),
@@ -90,18 +90,18 @@ impl GroupQuery for GetDeleted {
         for deletion in deletions {
             let from = if deletion.modseq == first { first_uid } else { 0 };
             let mut messages = deletion.messages(rows, from.max(deletion.row.from_uid), rows_left + 1)?;
-            let beyond = messages.get(rows_left).map(|(uid, _)| (deletion.modseq, uid.get()));
+            let next_position = messages.get(rows_left).map(|(uid, _)| (deletion.modseq, uid.get()));
             messages.truncate(rows_left);
             rows_left -= messages.len();
             page.parts.push(DeletedPart {
                 deletion: deletion.modseq,
                 deleted_ms: deletion.row.deleted_ms,
-                place: deletion.row.place,
+                location: deletion.row.location,
                 is_mailbox_deletion: deletion.row.is_mailbox_deletion,
                 messages: messages.into_iter().map(deleted_message).collect(),
             });
-            if beyond.is_some() {
-                page.next = beyond;
+            if next_position.is_some() {
+                page.next = next_position;
                 break;
             }
         }
@@ -168,7 +168,7 @@ impl GroupQuery for GetStructures {
         let (mut page, mut bytes) = (Vec::new(), 0);
         for bodies in self.bodies.chunks(DETAILS_PER_READ) {
             let keys: Vec<_> = bodies.iter().map(|body| key::structure(*body)).collect();
-            for row in rows.many(&keys)? {
+            for row in rows.multi_get_bytes(&keys)? {
                 if bytes >= DETAILS_BYTES {
                     return Ok(page);
                 }

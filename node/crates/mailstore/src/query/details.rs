@@ -36,7 +36,7 @@ pub struct GetDetails {
     /// Whether a [`Summary`] is enough. A node whose release does not know this field returns all rows.
     #[n(4)]
     #[cbor(default)]
-    pub brief: bool,
+    pub summary_only: bool,
 }
 
 /// A message's details, without the data needed to read its bytes.
@@ -165,18 +165,18 @@ impl GroupQuery for GetDetails {
 impl GetDetails {
     /// Reads a batch of messages, with one read for all rows of each kind. Messages that are gone are left out.
     fn read_batch(&self, rows: &impl Rows, uids: &[Uid]) -> Result<Vec<DetailRows>, Failure> {
-        let of_messages = |key: fn(AccountId, MailboxId, Uid) -> Vec<u8>| {
+        let message_keys = |key: fn(AccountId, MailboxId, Uid) -> Vec<u8>| {
             uids.iter().map(move |uid| key(self.account, self.mailbox, *uid))
         };
-        let hots = read(rows, true, of_messages(key::hot))?;
-        let colds = read(rows, !self.brief, of_messages(key::cold))?;
+        let hots = read_if_needed(rows, true, message_keys(key::hot))?;
+        let colds = read_if_needed(rows, !self.summary_only, message_keys(key::cold))?;
         let mut found = Vec::with_capacity(uids.len());
         for (uid, (hot, cold)) in uids.iter().zip(hots.into_iter().zip(colds)) {
             let (hot, cold, expunged) = match hot {
                 Some(hot) => (hot, cold.ok_or_else(|| missing("cold row"))?, false),
                 None => match retained_message(rows, self.account, self.mailbox, *uid)? {
-                    Some(kept) if self.brief => (kept.hot.into(), Bytes::new(), true),
-                    Some(kept) => (kept.hot.into(), codec::encode(&kept.cold).into(), true),
+                    Some(retained) if self.summary_only => (retained.hot.into(), Bytes::new(), true),
+                    Some(retained) => (retained.hot.into(), codec::encode(&retained.cold).into(), true),
                     None => continue,
                 },
             };
@@ -186,9 +186,9 @@ impl GetDetails {
             .iter()
             .map(|(_, hot, ..)| Ok(HotRow::from_bytes(hot)?.body))
             .collect::<Result<_, Failure>>()?;
-        let of_bodies = |key: fn(LogIndex) -> Vec<u8>| bodies.iter().map(move |body| key(*body));
-        let structures = read(rows, self.structure, of_bodies(key::structure))?;
-        let bodies = read(rows, !self.brief, of_bodies(key::body))?;
+        let body_keys = |key: fn(LogIndex) -> Vec<u8>| bodies.iter().map(move |body| key(*body));
+        let structures = read_if_needed(rows, self.structure, body_keys(key::structure))?;
+        let bodies = read_if_needed(rows, !self.summary_only, body_keys(key::body))?;
         let found = found.into_iter().zip(bodies.into_iter().zip(structures));
         found
             .map(|((uid, hot, cold, expunged), (body, structure))| {
@@ -206,13 +206,13 @@ impl GetDetails {
 }
 
 /// Reads rows that are mostly adjacent. Returns empty values unless `is_needed` is set.
-fn read(
+fn read_if_needed(
     rows: &impl Rows,
-    wanted: bool,
+    is_needed: bool,
     keys: impl ExactSizeIterator<Item = Vec<u8>>,
 ) -> Result<Vec<Option<Bytes>>, ShelfError> {
-    if wanted {
-        rows.neighbours(&keys.collect::<Vec<_>>())
+    if is_needed {
+        rows.get_adjacent(&keys.collect::<Vec<_>>())
     } else {
         Ok(vec![Some(Bytes::new()); keys.len()])
     }
@@ -224,7 +224,7 @@ mod tests {
 
     /// The query as sent by a release that predates summaries.
     #[derive(Encode)]
-    struct Before {
+    struct LegacyGetDetails {
         #[n(0)]
         account: AccountId,
         #[n(1)]
@@ -237,13 +237,13 @@ mod tests {
 
     #[test]
     fn query_without_brief_field_returns_all_rows() {
-        let before = Before {
+        let legacy_query = LegacyGetDetails {
             account: AccountId(1),
             mailbox: MailboxId(2),
             uids: vec![Uid::MIN],
             structure: true,
         };
-        let query: GetDetails = codec::decode("query", &codec::encode(&before)).unwrap();
-        assert!(query.structure && !query.brief);
+        let query: GetDetails = codec::decode("query", &codec::encode(&legacy_query)).unwrap();
+        assert!(query.structure && !query.summary_only);
     }
 }

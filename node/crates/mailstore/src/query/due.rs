@@ -12,13 +12,13 @@ use crate::rows::{Failure, Rows};
 pub struct GetDue {
     /// The cutoff in milliseconds since 1970, by the clock of the querying node, which also stamps log time.
     #[n(0)]
-    pub by_ms: u64,
+    pub due_by_ms: u64,
 }
 
 impl GroupQuery for GetDue {
     type Reply = bool;
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<bool, Failure> {
-        Ok(!rows.is_empty(&key::due_by(self.by_ms))?)
+        Ok(!rows.is_empty(&key::due_by(self.due_by_ms))?)
     }
 }

@@ -65,10 +65,10 @@ impl HotPage {
 }
 
 fn unpack(packed: &[u8]) -> Result<(Uid, HotRow, &[u8]), CodecError> {
-    let cut = || CodecError::new("page of hot rows", "it is truncated");
-    let (uid, rest) = packed.split_first_chunk().ok_or_else(cut)?;
-    let (len, rest) = rest.split_first().ok_or_else(cut)?;
-    let (row, rest) = rest.split_at_checked(usize::from(*len)).ok_or_else(cut)?;
+    let truncated_error = || CodecError::new("page of hot rows", "it is truncated");
+    let (uid, rest) = packed.split_first_chunk().ok_or_else(truncated_error)?;
+    let (len, rest) = rest.split_first().ok_or_else(truncated_error)?;
+    let (row, rest) = rest.split_at_checked(usize::from(*len)).ok_or_else(truncated_error)?;
     let uid = Uid::new(u32::from_le_bytes(*uid));
     let uid = uid.ok_or_else(|| CodecError::new("page of hot rows", "it has UID 0"))?;
     Ok((uid, HotRow::from_bytes(row)?, rest))
@@ -79,16 +79,16 @@ impl GroupQuery for GetHotPage {
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<HotPage, Failure> {
         let mailbox = mailbox_row(rows, self.account, self.mailbox)?;
-        let range = key::hots_between(self.account, self.mailbox, self.from, self.to);
-        let asked = self.to.saturating_sub(self.from) as usize + 1;
-        let expected = asked.min(mailbox.messages as usize).min(PAGE_ROWS);
+        let range = key::hot_rows_between(self.account, self.mailbox, self.from, self.to);
+        let requested_count = self.to.saturating_sub(self.from) as usize + 1;
+        let expected = requested_count.min(mailbox.messages as usize).min(PAGE_ROWS);
         let mut page = HotPage {
             next: None,
             len: 0,
             // Growing the buffer incrementally would copy a large page several times.
             packed: Vec::with_capacity(expected * PACKED_ROW_BYTES),
         };
-        let (mut last, mut is_malformed) = (None, false);
+        let (mut last_uid, mut is_malformed) = (None, false);
         rows.visit(&range, &mut |key, row| {
             let (Some(uid), Ok(len)) = (key::uid_of(key), u8::try_from(row.len())) else {
                 is_malformed = true;
@@ -98,7 +98,7 @@ impl GroupQuery for GetHotPage {
             page.packed.push(len);
             page.packed.extend_from_slice(row);
             page.len += 1;
-            last = Some(uid);
+            last_uid = Some(uid);
             if (page.len as usize) < PAGE_ROWS {
                 ControlFlow::Continue(())
             } else {
@@ -108,8 +108,8 @@ impl GroupQuery for GetHotPage {
         if is_malformed {
             return Err(missing("uid or right length of a hot row"));
         }
-        let full = page.len as usize == PAGE_ROWS;
-        page.next = last.filter(|_| full).and_then(Uid::next).map(Uid::get);
+        let is_page_full = page.len as usize == PAGE_ROWS;
+        page.next = last_uid.filter(|_| is_page_full).and_then(Uid::next).map(Uid::get);
         Ok(page)
     }
 }

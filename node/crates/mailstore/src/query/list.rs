@@ -10,7 +10,7 @@ use crate::limits::SUBSCRIPTIONS_MAX;
 use crate::query::{GroupQuery, Listing};
 use crate::record::{MailboxRow, Restored};
 use crate::rows::{Failure, Rows, missing};
-use crate::state::{TOP, account_row, all_mailboxes, full_names, holders, use_of};
+use crate::state::{TOP, account_row, all_mailboxes, full_names, special_use_holders, use_of};
 
 /// Lists an account's mailboxes and subscriptions.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -34,23 +34,23 @@ pub struct MailboxList {
     pub parents: BTreeSet<MailboxId>,
     /// The mailbox of each special use, from level 3 on. [`MailboxList::uses_of`] works at every level.
     #[n(3)]
-    pub holders: Option<BTreeMap<SpecialUse, MailboxId>>,
+    pub special_use_mailboxes: Option<BTreeMap<SpecialUse, MailboxId>>,
 }
 
 impl MailboxList {
     /// The mailbox of a name.
     #[must_use]
-    pub fn named(&self, name: &str) -> Option<&MailboxInfo> {
-        let at = self
+    pub fn by_name(&self, name: &str) -> Option<&MailboxInfo> {
+        let index = self
             .mailboxes
-            .binary_search_by(|info| rank(&info.name).cmp(&rank(name)));
-        self.mailboxes.get(at.ok()?)
+            .binary_search_by(|info| sort_key(&info.name).cmp(&sort_key(name)));
+        self.mailboxes.get(index.ok()?)
     }
 
     /// Returns the restored top-level mailbox that has this name or is an ancestor of it.
     #[must_use]
     pub fn restored_top(&self, name: &str) -> Option<&MailboxInfo> {
-        let top = self.named(name.split(SEPARATOR).next()?)?;
+        let top = self.by_name(name.split(SEPARATOR).next()?)?;
         top.restored.is_some().then_some(top)
     }
 
@@ -71,14 +71,14 @@ impl MailboxList {
     #[must_use]
     pub fn is_subscribed(&self, name: &str) -> bool {
         self.subscriptions
-            .binary_search_by(|known| known.as_str().cmp(name))
+            .binary_search_by(|subscription| subscription.as_str().cmp(name))
             .is_ok()
     }
 
     /// The attributes of a name.
     #[must_use]
     pub fn listing(&self, name: &str) -> Listing {
-        let info = self.named(name);
+        let info = self.by_name(name);
         Listing {
             exists: info.is_some(),
             no_select: info.is_some_and(|info| info.no_select),
@@ -90,10 +90,12 @@ impl MailboxList {
 
     /// The special uses of one of the mailboxes.
     pub fn uses_of(&self, info: &MailboxInfo) -> impl Iterator<Item = SpecialUse> {
-        SpecialUse::ALL.into_iter().filter(move |special| match &self.holders {
-            Some(holders) => holders.get(special) == Some(&info.id),
-            None => info.special_use == Some(*special),
-        })
+        SpecialUse::ALL
+            .into_iter()
+            .filter(move |special| match &self.special_use_mailboxes {
+                Some(holders) => holders.get(special) == Some(&info.id),
+                None => info.special_use == Some(*special),
+            })
     }
 
     /// Whether users regard a mailbox as having this special use: the mailbox or an ancestor either has the use, or has a
@@ -109,13 +111,14 @@ impl MailboxList {
                 .name
                 .strip_prefix("INBOX")
                 .and_then(|rest| rest.strip_prefix(SEPARATOR));
-            use_of(in_inbox.unwrap_or(&other.name)) == Some(special) || self.uses_of(other).any(|has| has == special)
+            use_of(in_inbox.unwrap_or(&other.name)) == Some(special)
+                || self.uses_of(other).any(|other_use| other_use == special)
         })
     }
 }
 
 /// The sort key of a name.
-fn rank(name: &str) -> (bool, &str) {
+fn sort_key(name: &str) -> (bool, &str) {
     (name != "INBOX", name)
 }
 
@@ -188,12 +191,12 @@ impl GroupQuery for ListMailboxes {
 
     fn run(&self, rows: &impl Rows, level: Level) -> Result<MailboxList, Failure> {
         account_row(rows, self.account)?;
-        let all = all_mailboxes(rows, self.account)?;
-        let mut mailboxes: Vec<_> = full_names(&all)
+        let mailbox_rows = all_mailboxes(rows, self.account)?;
+        let mut mailboxes: Vec<_> = full_names(&mailbox_rows)
             .into_iter()
-            .filter_map(|(id, name)| Some(MailboxInfo::new(all.get(&id)?, name)))
+            .filter_map(|(id, name)| Some(MailboxInfo::new(mailbox_rows.get(&id)?, name)))
             .collect();
-        mailboxes.sort_by(|a, b| rank(&a.name).cmp(&rank(&b.name)));
+        mailboxes.sort_by(|a, b| sort_key(&a.name).cmp(&sort_key(&b.name)));
         let rows = rows.rows(&key::subscriptions(self.account), SUBSCRIPTIONS_MAX)?;
         let subscriptions = rows.iter().map(|(key, _)| {
             let name = std::str::from_utf8(key::after_account(key)).map_err(|_| missing("name of a subscription"));
@@ -203,8 +206,8 @@ impl GroupQuery for ListMailboxes {
         Ok(MailboxList {
             mailboxes,
             subscriptions,
-            holders: (level >= Level::ACCOUNT_RULES).then(|| holders(&all)),
-            parents: all
+            special_use_mailboxes: (level >= Level::ACCOUNT_RULES).then(|| special_use_holders(&mailbox_rows)),
+            parents: mailbox_rows
                 .values()
                 .map(|row| row.parent)
                 .filter(|parent| *parent != TOP)

@@ -61,7 +61,7 @@ impl GroupQuery for GetMaildrop {
     fn run(&self, rows: &impl Rows, _: Level) -> Result<MaildropPage, Failure> {
         let mailbox = mailbox_row(rows, self.account, INBOX)?;
         let mut items = Vec::new();
-        for (key, bytes) in rows.rows(&key::hots(self.account, INBOX, self.from), PAGE_ROWS)? {
+        for (key, bytes) in rows.rows(&key::hot_rows_from(self.account, INBOX, self.from), PAGE_ROWS)? {
             let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a hot row"))?;
             let hot = HotRow::from_bytes(&bytes)?;
             let mut item = MaildropItem {
@@ -78,10 +78,10 @@ impl GroupQuery for GetMaildrop {
             }
             items.push(item);
         }
-        let full = items.len() == PAGE_ROWS;
+        let is_page_full = items.len() == PAGE_ROWS;
         let next = items
             .last()
-            .filter(|_| full)
+            .filter(|_| is_page_full)
             .and_then(|last| last.uid.next())
             .map(Uid::get);
         Ok(MaildropPage {

@@ -17,7 +17,7 @@ use crate::{codec, key};
 pub struct OutboundEntry {
     /// Its id in its group.
     #[n(0)]
-    pub name: OutboundRowId,
+    pub id: OutboundRowId,
     /// The message, which this row shares with the rows for other hosts.
     #[n(1)]
     pub message: OutboundMessage,
@@ -59,8 +59,8 @@ impl GroupQuery for ListOutbound {
         }
         let (mut page, mut bytes) = (Vec::new(), 0);
         for (key, row) in rows.rows(&range, QUEUE_PAGE)? {
-            let name = key::outbound_id_of(&key).ok_or_else(|| missing("name of an outbound row"))?;
-            page.push(entry(rows, name, &row, &mut bytes)?);
+            let id = key::outbound_id_of(&key).ok_or_else(|| missing("name of an outbound row"))?;
+            page.push(entry(rows, id, &row, &mut bytes)?);
             if bytes >= DETAILS_BYTES {
                 break;
             }
@@ -86,9 +86,9 @@ impl GroupQuery for GetOutbound {
             return Err(Rejection::Malformed.into());
         }
         let (mut page, mut bytes) = (Vec::new(), 0);
-        for name in &self.ids {
-            let row = rows.bytes(&key::outbound_row(*name))?;
-            page.push(row.map(|row| entry(rows, *name, &row, &mut bytes)).transpose()?);
+        for id in &self.ids {
+            let row = rows.bytes(&key::outbound_row(*id))?;
+            page.push(row.map(|row| entry(rows, *id, &row, &mut bytes)).transpose()?);
             if bytes >= DETAILS_BYTES {
                 break;
             }
@@ -114,12 +114,12 @@ impl GroupQuery for GetStoredSender {
 }
 
 /// Decodes a row together with its message, and adds their size to `bytes`.
-fn entry(rows: &impl Rows, name: OutboundRowId, row: &[u8], bytes: &mut usize) -> Result<OutboundEntry, Failure> {
-    let message = rows.bytes(&key::outbound_message(name))?;
+fn entry(rows: &impl Rows, id: OutboundRowId, row: &[u8], bytes: &mut usize) -> Result<OutboundEntry, Failure> {
+    let message = rows.bytes(&key::outbound_message(id))?;
     let message = message.ok_or_else(|| missing("outbound message"))?;
     *bytes += row.len() + message.len();
     Ok(OutboundEntry {
-        name,
+        id,
         message: codec::decode("outbound message", &message)?,
         row: codec::decode("outbound row", row)?,
     })

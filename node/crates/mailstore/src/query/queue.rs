@@ -16,7 +16,7 @@ use crate::rows::{Failure, Rows, missing};
 pub struct GetQueue {
     /// Milliseconds since 1970, by the clock of the node that asks; `u64::MAX` for all.
     #[n(0)]
-    pub by_ms: u64,
+    pub due_by_ms: u64,
     /// Start after the delivery with this due time and id.
     #[n(1)]
     pub after: Option<(u64, QueueEntryId)>,
@@ -36,10 +36,10 @@ impl GroupQuery for GetQueue {
     fn run(&self, rows: &impl Rows, _: Level) -> Result<QueuePage, Failure> {
         let after = self
             .after
-            .map(|(next_ms, name)| key::queue_due(next_ms, name.key, name.delivery));
+            .map(|(next_ms, id)| key::queue_due(next_ms, id.key, id.delivery));
         let mut deliveries = Vec::new();
         let mut bytes = 0;
-        for (due, _) in rows.rows(&key::queue_due_by(self.by_ms, after.as_deref()), QUEUE_PAGE)? {
+        for (due, _) in rows.rows(&key::queue_due_by(self.due_by_ms, after.as_deref()), QUEUE_PAGE)? {
             let (key, delivery) = key::queue_due_of(&due).ok_or_else(|| missing("name in a due row of the queue"))?;
             let row: Option<QueuedRow> = rows.row("queue row", &key::queued(key, delivery))?;
             let row = row.ok_or_else(|| missing("queue row"))?;

@@ -42,10 +42,10 @@ impl GroupQuery for HasBodies {
         if self.bodies.len() > DETAILS_PER_QUERY {
             return Err(Rejection::Malformed.into());
         }
-        let has = |(body, facts): &(LogIndex, BodyFacts)| {
+        let has_body = |(body, facts): &(LogIndex, BodyFacts)| {
             let row: Option<BodyRow> = rows.row("body row", &key::body(*body))?;
             Ok(row.is_some_and(|row| row.facts == *facts))
         };
-        self.bodies.iter().map(has).collect()
+        self.bodies.iter().map(has_body).collect()
     }
 }

@@ -19,7 +19,7 @@ pub struct FitsSentAllowance {
     pub mailbox: MailboxId,
     /// The amount that the client has announced.
     #[n(2)]
-    pub more: Amount,
+    pub additional: Amount,
 }
 
 impl GroupQuery for FitsSentAllowance {
@@ -27,10 +27,13 @@ impl GroupQuery for FitsSentAllowance {
 
     fn run(&self, rows: &impl Rows, level: Level) -> Result<bool, Failure> {
         let row = account_row(rows, self.account)?;
-        let owed = row
+        let already_over_quota = row
             .sent_over_quota
             .filter(|_| !row.has_free_quota_after(level, Amount::default()));
-        let wanted = owed.unwrap_or_default().plus(self.more).charged_bytes(level);
-        Ok(wanted <= sent_allowance(rows, self.account, &row, self.mailbox)?)
+        let required_bytes = already_over_quota
+            .unwrap_or_default()
+            .plus(self.additional)
+            .charged_bytes(level);
+        Ok(required_bytes <= sent_allowance(rows, self.account, &row, self.mailbox)?)
     }
 }

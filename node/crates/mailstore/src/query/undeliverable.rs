@@ -6,7 +6,7 @@ use minicbor::{Decode, Encode};
 use crate::command::RecipientSelection;
 use crate::limits::{DETAILS_BYTES, QUEUE_PAGE};
 use crate::query::GroupQuery;
-use crate::record::{Amount, OutboundRowId, Undeliverable, UndeliverableTo};
+use crate::record::{Amount, OutboundRowId, Undeliverable, UndeliverableRecipient};
 use crate::rows::{Failure, Rows, missing};
 use crate::state::undeliverable_total;
 use crate::{codec, key};
@@ -16,7 +16,7 @@ use crate::{codec, key};
 pub struct UndeliverableEntry {
     /// Its id in its group. The time in the id is when retention began.
     #[n(0)]
-    pub name: OutboundRowId,
+    pub id: OutboundRowId,
     /// Envelope, body and recipients.
     #[n(1)]
     pub message: Undeliverable,
@@ -25,10 +25,10 @@ pub struct UndeliverableEntry {
 impl UndeliverableEntry {
     /// Selects the message's recipients for which `is_selected` holds.
     #[must_use]
-    pub fn select(&self, is_selected: impl Fn(&UndeliverableTo) -> bool) -> RecipientSelection {
+    pub fn select(&self, is_selected: impl Fn(&UndeliverableRecipient) -> bool) -> RecipientSelection {
         let selected = self.message.recipients.iter().filter(|to| is_selected(to));
         RecipientSelection {
-            name: self.name,
+            id: self.id,
             indexes: selected.map(|to| to.index).collect(),
         }
     }
@@ -65,7 +65,7 @@ impl GroupQuery for ListUndeliverable {
         let (mut page, mut bytes) = (Vec::new(), 0);
         for (key, row) in rows.rows(&range, QUEUE_PAGE)? {
             page.push(UndeliverableEntry {
-                name: key::outbound_id_of(&key).ok_or_else(|| missing("name of an undeliverable message"))?,
+                id: key::outbound_id_of(&key).ok_or_else(|| missing("name of an undeliverable message"))?,
                 message: codec::decode("undeliverable message", &row)?,
             });
             bytes += row.len();

@@ -8,8 +8,8 @@ use mail_model::{Level, MailboxId, ModSeq};
 use minicbor::{Decode, Encode};
 
 use crate::limits::{
-    CHARGED_BYTES_MIN, DELETED_BYTES_WITHOUT_QUOTA, DELETED_QUOTA_TIMES, KEPT_BYTES_MIN, KEPT_BYTES_WITHOUT_QUOTA,
-    MESSAGES_PER_ACCOUNT,
+    CHARGED_BYTES_MIN, DELETED_BYTES_WITHOUT_QUOTA, MESSAGES_PER_ACCOUNT, RETENTION_BYTES_MIN,
+    RETENTION_BYTES_WITHOUT_QUOTA, UNDELETE_QUOTA_FACTOR,
 };
 use crate::record::{Amount, Restores, RetainedTotal};
 
@@ -76,13 +76,15 @@ impl AccountRow {
     /// The retention allowance: bytes of expunged messages that the account may retain. The limits for tombstones and unswept
     /// mailboxes derive from it.
     pub(crate) fn retention_allowance(&self) -> u64 {
-        self.quota_bytes.unwrap_or(KEPT_BYTES_WITHOUT_QUOTA).max(KEPT_BYTES_MIN)
+        self.quota_bytes
+            .unwrap_or(RETENTION_BYTES_WITHOUT_QUOTA)
+            .max(RETENTION_BYTES_MIN)
     }
 
     /// The limit on the account's mail retained for undelete.
     pub(crate) fn deleted_limit(&self) -> Amount {
         let bytes = match self.quota_bytes {
-            Some(_) => self.retention_allowance().saturating_mul(DELETED_QUOTA_TIMES),
+            Some(_) => self.retention_allowance().saturating_mul(UNDELETE_QUOTA_FACTOR),
             None => DELETED_BYTES_WITHOUT_QUOTA,
         };
         Amount {
@@ -92,8 +94,8 @@ impl AccountRow {
     }
 
     /// Whether the quota admits one more message after `additional`. That message may exceed the quota (DESIGN M13).
-    pub(crate) fn has_free_quota_after(&self, level: Level, more: Amount) -> bool {
+    pub(crate) fn has_free_quota_after(&self, level: Level, additional: Amount) -> bool {
         self.quota_bytes
-            .is_none_or(|quota| self.charged().plus(more).charged_bytes(level) < quota)
+            .is_none_or(|quota| self.charged().plus(additional).charged_bytes(level) < quota)
     }
 }

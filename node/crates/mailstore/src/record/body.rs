@@ -19,7 +19,7 @@ pub struct Piece {
     pub plain_len: u32,
     /// Its checksum, which depends on its position (see [`replication::piece`]).
     #[cbor(n(2), with = "minicbor::bytes")]
-    pub value: [u8; 32],
+    pub checksum: [u8; 32],
 }
 
 /// Properties of a body that the receiving node computed on arrival. `apply` trusts them (DESIGN M2).

@@ -19,7 +19,7 @@ pub struct DeletionRow {
     pub deleted_ms: u64,
     /// The messages' former mailbox.
     #[n(1)]
-    pub place: MailboxLocation,
+    pub location: MailboxLocation,
     /// The mailbox itself was deleted. Its messages then stay in their hot and cold rows.
     #[n(2)]
     pub is_mailbox_deletion: bool,
@@ -36,11 +36,11 @@ pub struct DeletionRow {
 
 impl DeletionRow {
     /// The row's own charge against its account's limit.
-    pub(crate) fn own_amount(&self) -> Amount {
+    pub(crate) fn row_charge(&self) -> Amount {
         let keywords = self.keywords.values().map(|keyword| keyword.as_str().len());
         Amount {
             messages: 1,
-            bytes: (self.place.name.len() + keywords.sum::<usize>()) as u64,
+            bytes: (self.location.name.len() + keywords.sum::<usize>()) as u64,
         }
     }
 }

@@ -38,7 +38,7 @@ pub struct Placement {
 pub struct DeliveryRow {
     /// The last stored delivery.
     #[n(0)]
-    pub placed: Option<Placement>,
+    pub placement: Option<Placement>,
     /// Whether the client of the last delivery may have missed the reply. A retry gets the result of that delivery.
     #[n(1)]
     pub is_open: bool,

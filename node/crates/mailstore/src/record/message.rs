@@ -152,13 +152,13 @@ impl HotRow {
     /// # Errors
     /// If it is truncated, too long, or of an unknown version.
     pub fn from_bytes(mut row: &[u8]) -> Result<Self, CodecError> {
-        let bad = |cause: &str| CodecError::new("hot row", cause);
+        let codec_error = |cause: &str| CodecError::new("hot row", cause);
         if row.len() < HOT_ROW_BYTES_MIN || row.len() > HOT_ROW_BYTES_MAX {
-            return Err(bad("wrong length"));
+            return Err(codec_error("wrong length"));
         }
         let version = row.get_u8();
         if !matches!(version, VERSION | VERSION_WITH_DOWNGRADE) {
-            return Err(bad("unknown version"));
+            return Err(codec_error("unknown version"));
         }
         let bits = row.get_u8();
         let (modseq, created_modseq) = (ModSeq(row.get_u64_le()), ModSeq(row.get_u64_le()));

@@ -54,5 +54,5 @@ pub use restored::{Restored, Restores};
 pub use retained::{ExpungeReason, RetainedRow, RetainedTotal};
 pub use stored_sender::{StoredSender, StoredSenderRow};
 pub use tombstone::{RetainedMessage, TombstoneRow};
-pub use undeliverable::{Undeliverable, UndeliverableTo};
+pub use undeliverable::{Undeliverable, UndeliverableRecipient};
 pub use upload::{UploadPieceRow, UploadRow};

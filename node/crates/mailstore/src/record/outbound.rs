@@ -14,7 +14,7 @@ use minicbor::{Decode, Encode};
 use super::path::{mailbox, reverse_path};
 use super::{SubQueue, Undeliverable};
 use crate::id::DeliveryId;
-use crate::limits::QUEUED_MS;
+use crate::limits::QUEUE_LIFETIME_MS;
 
 /// Identifies one [`OutboundRow`] in its group. Ids sort by age.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
@@ -131,7 +131,7 @@ pub struct OutboundRow {
     pub attempts: u32,
     /// When the next attempt is due.
     #[n(5)]
-    pub attempt_ms: u64,
+    pub next_attempt_ms: u64,
     /// When the owed DSNs are due.
     #[n(6)]
     pub dsn_due_ms: u64,
@@ -140,7 +140,7 @@ pub struct OutboundRow {
     pub dsn_count: u32,
     /// When it was queued or last released. Its queue lifetime counts from then.
     #[n(8)]
-    pub since_ms: u64,
+    pub lifetime_start_ms: u64,
 }
 
 /// A lease that lets one node work on a row.
@@ -307,12 +307,12 @@ impl Progress {
 
 impl OutboundRow {
     /// The pending recipients, each with its index in the row.
-    pub fn waiting(&self) -> impl Iterator<Item = (u16, &OutboundRecipient)> {
+    pub fn pending_recipients(&self) -> impl Iterator<Item = (u16, &OutboundRecipient)> {
         (0..).zip(&self.recipients).filter(|(_, to)| to.progress.is_pending())
     }
 
     /// The recipients that an administrator sees: pending ones, and those with a held DSN.
-    pub fn listed(&self) -> impl Iterator<Item = &OutboundRecipient> {
+    pub fn listed_recipients(&self) -> impl Iterator<Item = &OutboundRecipient> {
         let holds_dsns = self.hold == Some(Hold::Restored);
         let is_listed =
             move |to: &&OutboundRecipient| to.progress.is_pending() || holds_dsns && to.pending_dsn.is_some();
@@ -322,16 +322,19 @@ impl OutboundRow {
     /// Whether another attempt will happen automatically.
     #[must_use]
     pub fn is_active(&self) -> bool {
-        self.hold.is_none() && self.waiting().next().is_some()
+        self.hold.is_none() && self.pending_recipients().next().is_some()
     }
 
     /// What a claim that is granted now is for.
     pub(crate) fn purpose(&self, now_ms: u64) -> ClaimPurpose {
         // Do not expire recipients on a single attempt after a long local outage.
-        let was_delayed = || self.waiting().all(|(_, to)| to.progress == Progress::Delayed);
-        if !self.is_active() || now_ms < self.attempt_ms {
+        let was_delayed = || {
+            self.pending_recipients()
+                .all(|(_, to)| to.progress == Progress::Delayed)
+        };
+        if !self.is_active() || now_ms < self.next_attempt_ms {
             ClaimPurpose::DsnsOnly
-        } else if now_ms.saturating_sub(self.since_ms) >= QUEUED_MS && was_delayed() {
+        } else if now_ms.saturating_sub(self.lifetime_start_ms) >= QUEUE_LIFETIME_MS && was_delayed() {
             ClaimPurpose::LastAttempt
         } else {
             ClaimPurpose::Attempt
@@ -344,7 +347,7 @@ impl OutboundRow {
 
     /// Whether nothing is left to do.
     pub(crate) fn is_done(&self) -> bool {
-        self.waiting().next().is_none() && !self.has_pending_dsn()
+        self.pending_recipients().next().is_none() && !self.has_pending_dsn()
     }
 
     /// Returns its sub-queue and the time from which it may be claimed; `None` if it waits for an administrator.
@@ -355,7 +358,7 @@ impl OutboundRow {
         if self.hold == Some(Hold::Restored) {
             return None;
         }
-        let attempt_ms = self.is_active().then_some(self.attempt_ms);
+        let attempt_ms = self.is_active().then_some(self.next_attempt_ms);
         let dsn_due_ms = self.has_pending_dsn().then_some(self.dsn_due_ms);
         let due_ms = attempt_ms.into_iter().chain(dsn_due_ms).min()?;
         Some((self.node.map_or(SubQueue::AnySender, SubQueue::For), due_ms))

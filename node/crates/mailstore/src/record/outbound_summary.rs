@@ -32,7 +32,7 @@ pub struct SubQueueSummary {
     pub rows: u64,
     /// A lower bound on their due times. A claim makes it exact.
     #[n(2)]
-    pub first_ms: u64,
+    pub earliest_due_ms: u64,
     /// When a node that the sub-queue is assigned to last claimed from it; zero if never.
     #[n(3)]
     pub served_ms: u64,
@@ -61,48 +61,54 @@ pub struct OutboundSummary {
 impl OutboundSummary {
     /// Returns the summary of a sub-queue; `None` if it is empty.
     #[must_use]
-    pub fn sub_queue(&self, lane: SubQueue) -> Option<&SubQueueSummary> {
-        self.sub_queues.iter().find(|known| known.sub_queue == lane)
+    pub fn sub_queue(&self, sub_queue: SubQueue) -> Option<&SubQueueSummary> {
+        self.sub_queues.iter().find(|summary| summary.sub_queue == sub_queue)
     }
 
-    pub(crate) fn sub_queue_mut(&mut self, lane: SubQueue) -> Option<&mut SubQueueSummary> {
-        self.sub_queues.iter_mut().find(|known| known.sub_queue == lane)
+    pub(crate) fn sub_queue_mut(&mut self, sub_queue: SubQueue) -> Option<&mut SubQueueSummary> {
+        self.sub_queues
+            .iter_mut()
+            .find(|summary| summary.sub_queue == sub_queue)
     }
 
     /// Whether this summary is consistent with `recomputed`, which was computed from the rows.
-    pub(crate) fn describes(&self, found: &Self) -> bool {
-        let counts = |of: &Self| (of.rows, of.held, of.oldest_ms, of.sub_queues.len());
-        let fits = |(own, found): (&SubQueueSummary, &SubQueueSummary)| {
-            (own.sub_queue, own.rows) == (found.sub_queue, found.rows) && own.first_ms <= found.first_ms
+    pub(crate) fn is_consistent_with(&self, recomputed: &Self) -> bool {
+        let counts = |summary: &Self| (summary.rows, summary.held, summary.oldest_ms, summary.sub_queues.len());
+        let fits = |(stored, recomputed): (&SubQueueSummary, &SubQueueSummary)| {
+            (stored.sub_queue, stored.rows) == (recomputed.sub_queue, recomputed.rows)
+                && stored.earliest_due_ms <= recomputed.earliest_due_ms
         };
-        counts(self) == counts(found) && self.sub_queues.iter().zip(&found.sub_queues).all(fits)
+        counts(self) == counts(recomputed) && self.sub_queues.iter().zip(&recomputed.sub_queues).all(fits)
     }
 
     /// Counts a row that joins a sub-queue.
-    pub(crate) fn add_row(&mut self, lane: SubQueue, due_ms: u64) {
-        match self.sub_queues.binary_search_by_key(&lane, |known| known.sub_queue) {
-            Ok(at) => {
-                let known = &mut self.sub_queues[at];
-                known.rows += 1;
-                known.first_ms = known.first_ms.min(due_ms);
+    pub(crate) fn add_row(&mut self, sub_queue: SubQueue, due_ms: u64) {
+        match self
+            .sub_queues
+            .binary_search_by_key(&sub_queue, |summary| summary.sub_queue)
+        {
+            Ok(index) => {
+                let summary = &mut self.sub_queues[index];
+                summary.rows += 1;
+                summary.earliest_due_ms = summary.earliest_due_ms.min(due_ms);
             }
-            Err(at) => {
+            Err(index) => {
                 let new = SubQueueSummary {
-                    sub_queue: lane,
+                    sub_queue,
                     rows: 1,
-                    first_ms: due_ms,
+                    earliest_due_ms: due_ms,
                     served_ms: 0,
                 };
-                self.sub_queues.insert(at, new);
+                self.sub_queues.insert(index, new);
             }
         }
     }
 
     /// Accounts for a row that leaves a sub-queue.
-    pub(crate) fn remove_row(&mut self, lane: SubQueue) {
-        if let Some(known) = self.sub_queue_mut(lane) {
-            known.rows = known.rows.saturating_sub(1);
+    pub(crate) fn remove_row(&mut self, sub_queue: SubQueue) {
+        if let Some(summary) = self.sub_queue_mut(sub_queue) {
+            summary.rows = summary.rows.saturating_sub(1);
         }
-        self.sub_queues.retain(|known| known.rows > 0);
+        self.sub_queues.retain(|summary| summary.rows > 0);
     }
 }

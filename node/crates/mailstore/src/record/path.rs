@@ -6,7 +6,7 @@ use mail_model::{Domain, Host, Mailbox};
 use minicbor::{Decode, Encode, decode};
 
 #[derive(Encode, Decode)]
-struct Stored(#[n(0)] String, #[n(1)] StoredHost);
+struct StoredMailbox(#[n(0)] String, #[n(1)] StoredHost);
 
 #[derive(Encode, Decode)]
 enum StoredHost {
@@ -16,7 +16,7 @@ enum StoredHost {
     Literal(#[n(0)] IpAddr),
 }
 
-impl Stored {
+impl StoredMailbox {
     fn of(mailbox: &Mailbox) -> Self {
         let host = match mailbox.host() {
             Host::Domain(domain) => StoredHost::Domain(domain.clone()),
@@ -40,14 +40,18 @@ pub(crate) mod mailbox {
     use minicbor::encode::{Error, Write};
     use minicbor::{Decoder, Encoder};
 
-    use super::Stored;
+    use super::StoredMailbox;
 
-    pub(crate) fn encode<C, W: Write>(it: &Mailbox, to: &mut Encoder<W>, _: &mut C) -> Result<(), Error<W::Error>> {
-        to.encode(Stored::of(it)).map(drop)
+    pub(crate) fn encode<C, W: Write>(
+        value: &Mailbox,
+        encoder: &mut Encoder<W>,
+        _: &mut C,
+    ) -> Result<(), Error<W::Error>> {
+        encoder.encode(StoredMailbox::of(value)).map(drop)
     }
 
-    pub(crate) fn decode<C>(from: &mut Decoder<'_>, _: &mut C) -> Result<Mailbox, minicbor::decode::Error> {
-        from.decode::<Stored>()?.into_mailbox()
+    pub(crate) fn decode<C>(decoder: &mut Decoder<'_>, _: &mut C) -> Result<Mailbox, minicbor::decode::Error> {
+        decoder.decode::<StoredMailbox>()?.into_mailbox()
     }
 }
 
@@ -57,18 +61,22 @@ pub(crate) mod reverse_path {
     use minicbor::encode::{Error, Write};
     use minicbor::{Decoder, Encoder};
 
-    use super::Stored;
+    use super::StoredMailbox;
 
-    pub(crate) fn encode<C, W: Write>(it: &ReversePath, to: &mut Encoder<W>, _: &mut C) -> Result<(), Error<W::Error>> {
-        let stored = match it {
+    pub(crate) fn encode<C, W: Write>(
+        value: &ReversePath,
+        encoder: &mut Encoder<W>,
+        _: &mut C,
+    ) -> Result<(), Error<W::Error>> {
+        let stored = match value {
             ReversePath::Null => None,
-            ReversePath::Mailbox(mailbox) => Some(Stored::of(mailbox)),
+            ReversePath::Mailbox(mailbox) => Some(StoredMailbox::of(mailbox)),
         };
-        to.encode(stored).map(drop)
+        encoder.encode(stored).map(drop)
     }
 
-    pub(crate) fn decode<C>(from: &mut Decoder<'_>, _: &mut C) -> Result<ReversePath, minicbor::decode::Error> {
-        match from.decode::<Option<Stored>>()? {
+    pub(crate) fn decode<C>(decoder: &mut Decoder<'_>, _: &mut C) -> Result<ReversePath, minicbor::decode::Error> {
+        match decoder.decode::<Option<StoredMailbox>>()? {
             None => Ok(ReversePath::Null),
             Some(stored) => stored.into_mailbox().map(ReversePath::Mailbox),
         }

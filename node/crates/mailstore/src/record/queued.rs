@@ -43,7 +43,7 @@ pub struct QueuedRow {
     pub attempts: u32,
     /// The time of its due row.
     #[n(10)]
-    pub next_ms: u64,
+    pub next_attempt_ms: u64,
     /// Start of the attempt whose reply the client received (DESIGN M14), in milliseconds since 1970.
     #[n(11)]
     pub acknowledged_ms: Option<u64>,
@@ -65,7 +65,7 @@ pub struct QueuedRow {
     pub is_restored: bool,
 }
 
-/// The DSN parameters of one delivery, from a client that has logged in or may relay. From [`mail_model::Level::MAIL_OUT`] on.
+/// The DSN parameters of one delivery, from a client that has logged in or may relay. From [`mail_model::Level::OUTBOUND_MAIL`] on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct RequestedDsn {
     /// The DSN parameters of MAIL.

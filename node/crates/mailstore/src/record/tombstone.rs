@@ -28,7 +28,7 @@ pub struct TombstoneRow {
     pub retained: Option<RetainedMessage>,
     /// The number of its [`crate::record::BareTombstoneRow`], if it released the body at level 4 or later.
     #[n(5)]
-    pub bare: Option<u64>,
+    pub bare_tombstone_number: Option<u64>,
 }
 
 /// The rows of an expunged message: in [`TombstoneRow::retained`], or in their own row while it is retained for undelete.

@@ -37,12 +37,12 @@ pub struct Undeliverable {
     pub attempts: u32,
     /// The failed recipients.
     #[n(7)]
-    pub recipients: Vec<UndeliverableTo>,
+    pub recipients: Vec<UndeliverableRecipient>,
 }
 
 /// A recipient who did not get a message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct UndeliverableTo {
+pub struct UndeliverableRecipient {
     /// Its index in the outbound row.
     #[n(0)]
     pub index: u16,

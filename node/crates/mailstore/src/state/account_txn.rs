@@ -30,13 +30,13 @@ pub(crate) fn mailbox_row(rows: &impl Rows, account: AccountId, mailbox: Mailbox
 
 /// One command's working copy of an account and its mailboxes.
 pub(crate) struct AccountTxn<'w, 't, 'v> {
-    pub(crate) work: &'w mut WriteBuffer<'t, 'v>,
+    pub(crate) buffer: &'w mut WriteBuffer<'t, 'v>,
     pub(crate) account: AccountId,
     pub(crate) row: AccountRow,
     /// The modseq of this command.
     pub(crate) modseq: ModSeq,
     mailboxes: BTreeMap<MailboxId, MailboxRow>,
-    touched: Vec<MailboxId>,
+    touched_mailboxes: Vec<MailboxId>,
     /// See [`AccountEvent::metadata`].
     pub(crate) metadata: Option<MailboxId>,
     /// The command may fill [restored mailboxes](super::restored).
@@ -45,20 +45,20 @@ pub(crate) struct AccountTxn<'w, 't, 'v> {
 
 impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
     /// Begins a transaction on an existing account.
-    pub(crate) fn begin(work: &'w mut WriteBuffer<'t, 'v>, account: AccountId) -> Result<Self, Failure> {
-        let row = account_row(work, account)?;
-        Ok(Self::with_row(work, account, row))
+    pub(crate) fn begin(buffer: &'w mut WriteBuffer<'t, 'v>, account: AccountId) -> Result<Self, Failure> {
+        let row = account_row(buffer, account)?;
+        Ok(Self::with_row(buffer, account, row))
     }
 
-    pub(crate) fn with_row(work: &'w mut WriteBuffer<'t, 'v>, account: AccountId, row: AccountRow) -> Self {
+    pub(crate) fn with_row(buffer: &'w mut WriteBuffer<'t, 'v>, account: AccountId, row: AccountRow) -> Self {
         let modseq = ModSeq(row.modseq.0 + 1);
         Self {
-            work,
+            buffer,
             account,
             row,
             modseq,
             mailboxes: BTreeMap::new(),
-            touched: Vec::new(),
+            touched_mailboxes: Vec::new(),
             metadata: None,
             is_restoring: false,
         }
@@ -67,14 +67,14 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
     /// Returns a mailbox row for reading or changing.
     pub(crate) fn mailbox(&mut self, id: MailboxId) -> Result<&mut MailboxRow, Failure> {
         if !self.mailboxes.contains_key(&id) {
-            let row = mailbox_row(self.work, self.account, id)?;
+            let row = mailbox_row(self.buffer, self.account, id)?;
             self.mailboxes.insert(id, row);
         }
         self.mailboxes.get_mut(&id).ok_or_else(|| missing("mailbox row"))
     }
 
     /// Returns the row of a mailbox that can hold messages.
-    pub(crate) fn selectable(&mut self, id: MailboxId) -> Result<&mut MailboxRow, Failure> {
+    pub(crate) fn selectable_mailbox(&mut self, id: MailboxId) -> Result<&mut MailboxRow, Failure> {
         let row = self.mailbox(id)?;
         if row.no_select {
             Err(Rejection::NotSelectable.into())
@@ -85,8 +85,8 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
 
     /// Returns a mailbox row, and records that this command changes the mailbox's messages or name.
     pub(crate) fn touch(&mut self, id: MailboxId) -> Result<&mut MailboxRow, Failure> {
-        if !self.touched.contains(&id) {
-            self.touched.push(id);
+        if !self.touched_mailboxes.contains(&id) {
+            self.touched_mailboxes.push(id);
         }
         self.mailbox(id)
     }
@@ -134,9 +134,9 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
             restored: None,
             uid_floor: None,
         };
-        self.work.put(key::name(self.account, parent, leaf), &id);
+        self.buffer.put(key::name(self.account, parent, leaf), &id);
         self.mailboxes.insert(id, row);
-        self.touched.push(id);
+        self.touched_mailboxes.push(id);
         Ok(id)
     }
 
@@ -152,7 +152,7 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
     pub(crate) fn subscribe(&mut self, name: &str) {
         self.row.subscriptions += 1;
         let modseq = self.modseq;
-        self.work.put(key::subscription(self.account, name), &modseq);
+        self.buffer.put(key::subscription(self.account, name), &modseq);
     }
 
     /// Subscribes a name, unless it is already subscribed or the account is at its subscription limit.
@@ -166,18 +166,18 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
     /// Unsubscribes a name, which must be subscribed.
     pub(crate) fn unsubscribe(&mut self, name: &str) {
         self.row.subscriptions = self.row.subscriptions.saturating_sub(1);
-        self.work.delete(key::subscription(self.account, name));
+        self.buffer.delete(key::subscription(self.account, name));
     }
 
     pub(crate) fn is_subscribed(&self, name: &str) -> Result<bool, Failure> {
-        Ok(self.work.bytes(&key::subscription(self.account, name))?.is_some())
+        Ok(self.buffer.bytes(&key::subscription(self.account, name))?.is_some())
     }
 
     /// Removes a mailbox and its metadata from the account. The caller must handle its messages.
     pub(crate) fn remove_mailbox(&mut self, id: MailboxId) -> Result<(), Failure> {
         let row = self.touch(id)?.clone();
-        self.work.delete(key::name(self.account, row.parent, &row.leaf));
-        self.work.delete(key::mailbox(self.account, id));
+        self.buffer.delete(key::name(self.account, row.parent, &row.leaf));
+        self.buffer.delete(key::mailbox(self.account, id));
         self.mailboxes.remove(&id);
         self.row.mailboxes = self.row.mailboxes.saturating_sub(1);
         self.drop_entries(id)
@@ -186,24 +186,24 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
     /// Removes `\Noselect` mailboxes that have no children left, from `parent` upwards.
     pub(crate) fn remove_empty_parents(&mut self, mut parent: MailboxId) -> Result<(), Failure> {
         while parent != TOP && self.mailbox(parent)?.no_select {
-            if !self.work.rows(&key::children(self.account, parent), 1)?.is_empty() {
+            if !self.buffer.rows(&key::children(self.account, parent), 1)?.is_empty() {
                 break;
             }
-            let above = self.mailbox(parent)?.parent;
+            let grandparent = self.mailbox(parent)?.parent;
             self.remove_mailbox(parent)?;
-            parent = above;
+            parent = grandparent;
         }
         Ok(())
     }
 
     /// The special use for a mailbox created under this name. A user may recreate one of a new account's special-use mailboxes.
-    pub(crate) fn use_of_name(&self, parent: MailboxId, leaf: &str) -> Result<Option<SpecialUse>, Failure> {
-        let named = SpecialUse::ALL.into_iter().find(|special| special.mailbox() == leaf);
-        let Some(special) = named.filter(|_| parent == TOP) else {
+    pub(crate) fn special_use_for_name(&self, parent: MailboxId, leaf: &str) -> Result<Option<SpecialUse>, Failure> {
+        let default_use = SpecialUse::ALL.into_iter().find(|special| special.mailbox() == leaf);
+        let Some(special) = default_use.filter(|_| parent == TOP) else {
             return Ok(None);
         };
-        let all = all_mailboxes(self.work, self.account)?;
-        let is_taken = all.values().any(|row| row.special_use == Some(special));
+        let mailboxes = all_mailboxes(self.buffer, self.account)?;
+        let is_taken = mailboxes.values().any(|row| row.special_use == Some(special));
         Ok((!is_taken).then_some(special))
     }
 
@@ -214,10 +214,10 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
         let event = AccountEvent {
             account: self.account,
             modseq: self.modseq,
-            mailboxes: self.touched,
+            mailboxes: self.touched_mailboxes,
             metadata: self.metadata,
         };
-        self.work.emit(self.account.0, event.to_bytes());
+        self.buffer.emit(self.account.0, event.to_bytes());
     }
 
     /// Writes the account and mailbox rows without advancing the modseq, for changes that clients are not notified of.
@@ -227,8 +227,8 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
 
     fn write(&mut self) {
         for (id, row) in std::mem::take(&mut self.mailboxes) {
-            self.work.put(key::mailbox(self.account, id), &row);
+            self.buffer.put(key::mailbox(self.account, id), &row);
         }
-        self.work.put(key::account(self.account), &self.row);
+        self.buffer.put(key::account(self.account), &self.row);
     }
 }

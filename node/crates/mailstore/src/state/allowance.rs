@@ -25,7 +25,7 @@ pub struct Allowance {
 }
 
 impl Period {
-    fn at(self, now_ms: u64, length_ms: u64) -> Self {
+    fn current_at(self, now_ms: u64, length_ms: u64) -> Self {
         if now_ms < self.until_ms {
             return self;
         }
@@ -39,7 +39,7 @@ impl Period {
 /// Charges a message against the rate limits, and returns the reason to hold it, if any. Rejects it with `OverQuota` if too much
 /// of the originator's mail is on hold already.
 pub(crate) fn charge_allowance(
-    work: &mut WriteBuffer<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     originator: &Originator,
     allowance: Allowance,
 ) -> Result<Option<Hold>, Failure> {
@@ -48,33 +48,40 @@ pub(crate) fn charge_allowance(
         per_hour,
         per_day,
     } = allowance;
-    let stored: Option<AllowanceRow> = work.row("allowance row", &row_key(originator))?;
-    let before = stored.unwrap_or_default();
-    let mut hour = before.hour.at(work.now_ms(), ALLOWANCE_HOUR_MS);
-    let mut day = before.day.at(work.now_ms(), ALLOWANCE_DAY_MS);
-    let mut held = if day == before.day { before.held } else { 0 };
-    let exceeds = |period: Period, most: u32, hold| (period.sent.saturating_add(cost) > most).then_some(hold);
-    let exceeded = exceeds(day, per_day, Hold::DailyAllowance).or(exceeds(hour, per_hour, Hold::HourlyAllowance));
-    if exceeded.is_some() && held > per_day.saturating_mul(HELD_ALLOWANCES_MAX) {
+    let stored: Option<AllowanceRow> = buffer.row("allowance row", &row_key(originator))?;
+    let previous_row = stored.unwrap_or_default();
+    let mut hour = previous_row.hour.current_at(buffer.now_ms(), ALLOWANCE_HOUR_MS);
+    let mut day = previous_row.day.current_at(buffer.now_ms(), ALLOWANCE_DAY_MS);
+    let mut held_cost = if day == previous_row.day { previous_row.held } else { 0 };
+    let exceeds = |period: Period, limit: u32, hold| (period.sent.saturating_add(cost) > limit).then_some(hold);
+    let hold_reason = exceeds(day, per_day, Hold::DailyAllowance).or(exceeds(hour, per_hour, Hold::HourlyAllowance));
+    if hold_reason.is_some() && held_cost > per_day.saturating_mul(HELD_ALLOWANCES_MAX) {
         return Err(Rejection::OverQuota.into());
     }
-    match exceeded {
-        Some(_) => held = held.saturating_add(cost),
+    match hold_reason {
+        Some(_) => held_cost = held_cost.saturating_add(cost),
         None => (hour.sent, day.sent) = (hour.sent.saturating_add(cost), day.sent.saturating_add(cost)),
     }
-    if day.until_ms != before.day.until_ms {
-        reset_allowance(work, originator)?;
-        work.put_bytes(due_row(day.until_ms, &Due::Allowance(originator.clone())), Vec::new());
+    if day.until_ms != previous_row.day.until_ms {
+        reset_allowance(buffer, originator)?;
+        buffer.put_bytes(due_row(day.until_ms, &Due::Allowance(originator.clone())), Vec::new());
     }
-    work.put(row_key(originator), &AllowanceRow { hour, day, held });
-    Ok(exceeded)
+    buffer.put(
+        row_key(originator),
+        &AllowanceRow {
+            hour,
+            day,
+            held: held_cost,
+        },
+    );
+    Ok(hold_reason)
 }
 
 /// Resets the originator's rate limit counters.
-pub(crate) fn reset_allowance(work: &mut WriteBuffer<'_, '_>, originator: &Originator) -> Result<(), Failure> {
-    if let Some(row) = work.row::<AllowanceRow>("allowance row", &row_key(originator))? {
-        work.delete(row_key(originator));
-        work.delete(due_row(row.day.until_ms, &Due::Allowance(originator.clone())));
+pub(crate) fn reset_allowance(buffer: &mut WriteBuffer<'_, '_>, originator: &Originator) -> Result<(), Failure> {
+    if let Some(row) = buffer.row::<AllowanceRow>("allowance row", &row_key(originator))? {
+        buffer.delete(row_key(originator));
+        buffer.delete(due_row(row.day.until_ms, &Due::Allowance(originator.clone())));
     }
     Ok(())
 }

@@ -65,10 +65,10 @@ pub(crate) struct StoredBody {
 }
 
 /// Stores or looks up the body of a command. A new body starts with no references.
-pub(crate) fn adopt_body(work: &mut WriteBuffer<'_, '_>, source: &BodySource) -> Result<StoredBody, Failure> {
+pub(crate) fn adopt_body(buffer: &mut WriteBuffer<'_, '_>, source: &BodySource) -> Result<StoredBody, Failure> {
     match source {
         BodySource::Stored { body } => {
-            let row: Option<BodyRow> = work.row("body row", &key::body(*body))?;
+            let row: Option<BodyRow> = buffer.row("body row", &key::body(*body))?;
             let row = row.ok_or(Rejection::BodyGone)?;
             Ok(StoredBody {
                 id: *body,
@@ -79,11 +79,20 @@ pub(crate) fn adopt_body(work: &mut WriteBuffer<'_, '_>, source: &BodySource) ->
             if facts.size > PIECE_BYTES as u64 {
                 return Err(Rejection::Malformed.into());
             }
-            check(facts, structure)?;
-            let blob = work.adopt_blob().ok_or(Rejection::Malformed)?;
+            check_body_limits(facts, structure)?;
+            let blob = buffer.adopt_blob().ok_or(Rejection::Malformed)?;
             let plain_len = u32::try_from(facts.size).map_err(|_| Rejection::Malformed)?;
             let value = facts.root;
-            Ok(store(work, *facts, structure, vec![Piece { blob, plain_len, value }]))
+            Ok(store(
+                buffer,
+                *facts,
+                structure,
+                vec![Piece {
+                    blob,
+                    plain_len,
+                    checksum: value,
+                }],
+            ))
         }
         BodySource::Upload {
             upload,
@@ -91,22 +100,22 @@ pub(crate) fn adopt_body(work: &mut WriteBuffer<'_, '_>, source: &BodySource) ->
             facts,
             structure,
         } => {
-            check(facts, structure)?;
-            let taken = take_upload(work, *upload, *pieces)?;
+            check_body_limits(facts, structure)?;
+            let uploaded_pieces = take_upload(buffer, *upload, *pieces)?;
             let summaries: Vec<_> = (0..)
-                .zip(&taken)
-                .map(|(number, piece)| summary(piece, number, taken.len()))
+                .zip(&uploaded_pieces)
+                .map(|(number, piece)| summary(piece, number, uploaded_pieces.len()))
                 .collect();
-            let bytes: u64 = taken.iter().map(|piece| u64::from(piece.plain_len)).sum();
+            let bytes: u64 = uploaded_pieces.iter().map(|piece| u64::from(piece.plain_len)).sum();
             if bytes != facts.size || piece::root_of(&summaries) != Ok(facts.root) {
                 return Err(Rejection::Malformed.into());
             }
-            Ok(store(work, *facts, structure, taken))
+            Ok(store(buffer, *facts, structure, uploaded_pieces))
         }
     }
 }
 
-fn check(facts: &BodyFacts, structure: &StructureRow) -> Result<(), Rejection> {
+fn check_body_limits(facts: &BodyFacts, structure: &StructureRow) -> Result<(), Rejection> {
     // Each byte may become two in POP3, and a final CRLF may be added.
     let pop3_fits = facts.pop3_size <= facts.size.saturating_mul(2).saturating_add(2);
     let fits = facts.size <= MESSAGE_BYTES_MAX && structure.bytes.len() <= STRUCTURE_BYTES_MAX;
@@ -118,21 +127,26 @@ fn check(facts: &BodyFacts, structure: &StructureRow) -> Result<(), Rejection> {
 
 fn summary(piece: &Piece, number: u32, count: usize) -> PieceSummary {
     PieceSummary {
-        place: if count == 1 {
+        position: if count == 1 {
             PiecePosition::Whole
         } else {
             PiecePosition::Part(number)
         },
         plain_len: piece.plain_len,
-        value: piece.value,
+        value: piece.checksum,
     }
 }
 
-fn store(work: &mut WriteBuffer<'_, '_>, facts: BodyFacts, structure: &StructureRow, pieces: Vec<Piece>) -> StoredBody {
+fn store(
+    buffer: &mut WriteBuffer<'_, '_>,
+    facts: BodyFacts,
+    structure: &StructureRow,
+    pieces: Vec<Piece>,
+) -> StoredBody {
     // Callers pass at least one piece.
-    let id = pieces.first().map_or(work.index(), |piece| piece.blob);
-    work.put(key::structure(id), structure);
-    work.put(
+    let id = pieces.first().map_or(buffer.index(), |piece| piece.blob);
+    buffer.put(key::structure(id), structure);
+    buffer.put(
         key::body(id),
         &BodyRow {
             references: 0,
@@ -144,39 +158,39 @@ fn store(work: &mut WriteBuffer<'_, '_>, facts: BodyFacts, structure: &Structure
 }
 
 /// Ends an upload and returns its pieces. Their piece rows remain, except for the first piece, which the body row names.
-fn take_upload(work: &mut WriteBuffer<'_, '_>, upload: UploadId, pieces: u32) -> Result<Vec<Piece>, Failure> {
-    let row: Option<UploadRow> = work.row("upload row", &key::upload(upload))?;
+fn take_upload(buffer: &mut WriteBuffer<'_, '_>, upload: UploadId, pieces: u32) -> Result<Vec<Piece>, Failure> {
+    let row: Option<UploadRow> = buffer.row("upload row", &key::upload(upload))?;
     let row = row
         .filter(|row| row.pieces == pieces && pieces > 0)
         .ok_or(Rejection::UploadGone)?;
-    let mut taken = Vec::new();
+    let mut uploaded_pieces = Vec::new();
     for number in 0..pieces {
         let key = key::upload_piece(upload, number);
-        let piece: Option<UploadPieceRow> = work.row("upload piece row", &key)?;
-        taken.push(piece.ok_or(Rejection::UploadGone)?.piece);
-        work.delete(key);
+        let piece: Option<UploadPieceRow> = buffer.row("upload piece row", &key)?;
+        uploaded_pieces.push(piece.ok_or(Rejection::UploadGone)?.piece);
+        buffer.delete(key);
     }
-    if let Some(first) = taken.first() {
-        work.delete(key::piece(first.blob));
+    if let Some(first) = uploaded_pieces.first() {
+        buffer.delete(key::piece(first.blob));
     }
-    work.delete(key::upload(upload));
-    work.delete(due_row(row.due_ms, &Due::Upload(upload)));
-    Ok(taken)
+    buffer.delete(key::upload(upload));
+    buffer.delete(due_row(row.due_ms, &Due::Upload(upload)));
+    Ok(uploaded_pieces)
 }
 
 /// Ends an upload and frees its pieces. Does nothing if the upload no longer exists.
-pub(crate) fn discard_upload(work: &mut WriteBuffer<'_, '_>, upload: UploadId) -> Result<(), Failure> {
-    let Some(row) = work.row::<UploadRow>("upload row", &key::upload(upload))? else {
+pub(crate) fn discard_upload(buffer: &mut WriteBuffer<'_, '_>, upload: UploadId) -> Result<(), Failure> {
+    let Some(row) = buffer.row::<UploadRow>("upload row", &key::upload(upload))? else {
         return Ok(());
     };
-    for (key, bytes) in work.rows(&key::upload_pieces(upload), PIECES_MAX)? {
+    for (key, bytes) in buffer.rows(&key::upload_pieces(upload), PIECES_MAX)? {
         let row: UploadPieceRow = codec::decode("upload piece row", &bytes)?;
-        work.delete(key);
-        work.delete(key::piece(row.piece.blob));
-        work.free_blob(row.piece.blob);
+        buffer.delete(key);
+        buffer.delete(key::piece(row.piece.blob));
+        buffer.free_blob(row.piece.blob);
     }
-    work.delete(key::upload(upload));
-    work.delete(due_row(row.due_ms, &Due::Upload(upload)));
+    buffer.delete(key::upload(upload));
+    buffer.delete(due_row(row.due_ms, &Due::Upload(upload)));
     Ok(())
 }
 
@@ -187,26 +201,26 @@ pub(crate) fn body_row(rows: &impl Rows, body: LogIndex) -> Result<BodyRow, Fail
 }
 
 /// Increments a body's reference count.
-pub(crate) fn reference(work: &mut WriteBuffer<'_, '_>, body: LogIndex) -> Result<(), Failure> {
-    let mut row = body_row(work, body)?;
+pub(crate) fn add_body_reference(buffer: &mut WriteBuffer<'_, '_>, body: LogIndex) -> Result<(), Failure> {
+    let mut row = body_row(buffer, body)?;
     row.references += 1;
-    work.put(key::body(body), &row);
+    buffer.put(key::body(body), &row);
     Ok(())
 }
 
 /// Decrements a body's reference count and frees the body at zero. Returns the number of pieces freed.
-pub(crate) fn release(work: &mut WriteBuffer<'_, '_>, body: LogIndex) -> Result<usize, Failure> {
-    let mut row = body_row(work, body)?;
+pub(crate) fn release(buffer: &mut WriteBuffer<'_, '_>, body: LogIndex) -> Result<usize, Failure> {
+    let mut row = body_row(buffer, body)?;
     row.references = row.references.saturating_sub(1);
     if row.references > 0 {
-        work.put(key::body(body), &row);
+        buffer.put(key::body(body), &row);
         return Ok(0);
     }
-    work.delete(key::body(body));
-    work.delete(key::structure(body));
+    buffer.delete(key::body(body));
+    buffer.delete(key::structure(body));
     for piece in &row.pieces {
-        work.delete(key::piece(piece.blob));
-        work.free_blob(piece.blob);
+        buffer.delete(key::piece(piece.blob));
+        buffer.free_blob(piece.blob);
     }
     Ok(row.pieces.len())
 }

@@ -39,7 +39,7 @@ pub(crate) struct Deletion {
     pub(crate) modseq: ModSeq,
     pub(crate) row: DeletionRow,
     /// The amount of this deletion's messages that the account's total currently includes.
-    counted: Amount,
+    amount_in_total: Amount,
 }
 
 impl Deletion {
@@ -50,25 +50,25 @@ impl Deletion {
     }
 
     /// Returns at most `limit` deletions from the modseq `since` on, oldest first.
-    pub(crate) fn since(
+    pub(crate) fn list_since(
         rows: &impl Rows,
         account: AccountId,
         since: ModSeq,
         limit: usize,
     ) -> Result<Vec<Self>, Failure> {
-        let mut found = Vec::new();
+        let mut deletions = Vec::new();
         for (key, bytes) in rows.rows(&key::deletions_since(account, since), limit)? {
             let modseq = key::deletion_of(&key).ok_or_else(|| missing("modseq of a deletion"))?;
-            found.push(Self::new(account, modseq, codec::decode("deletion row", &bytes)?));
+            deletions.push(Self::new(account, modseq, codec::decode("deletion row", &bytes)?));
         }
-        Ok(found)
+        Ok(deletions)
     }
 
     fn new(account: AccountId, modseq: ModSeq, row: DeletionRow) -> Self {
         Self {
             account,
             modseq,
-            counted: row.remaining,
+            amount_in_total: row.remaining,
             row,
         }
     }
@@ -76,68 +76,69 @@ impl Deletion {
     /// Returns at most `limit` of the deletion's messages from the UID `from` on, ascending.
     pub(crate) fn messages(&self, rows: &impl Rows, from: u32, limit: usize) -> Result<Vec<(Uid, HotRow)>, Failure> {
         let range = match self.row.is_mailbox_deletion {
-            true => key::hots(self.account, self.row.place.mailbox, from),
+            true => key::hot_rows_from(self.account, self.row.location.mailbox, from),
             false => key::deleted_messages(self.account, self.modseq, from),
         };
-        let mut found = Vec::new();
+        let mut messages = Vec::new();
         for (key, bytes) in rows.rows(&range, limit)? {
             let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a deleted message"))?;
             let hot = match self.row.is_mailbox_deletion {
                 true => HotRow::from_bytes(&bytes)?,
                 false => deleted_hot_row(&bytes)?,
             };
-            found.push((uid, hot));
+            messages.push((uid, hot));
         }
-        Ok(found)
+        Ok(messages)
     }
 
     /// The hot and cold rows of one message of the deletion.
     pub(crate) fn message(&self, rows: &impl Rows, uid: Uid) -> Result<Option<(HotRow, ColdRow)>, Failure> {
-        let (account, mailbox) = (self.account, self.row.place.mailbox);
+        let (account, mailbox) = (self.account, self.row.location.mailbox);
         if self.row.is_mailbox_deletion {
             let hot = hot_row(rows, account, mailbox, uid)?;
             return hot
                 .map(|hot| Ok((hot, cold_row(rows, account, mailbox, uid)?)))
                 .transpose();
         }
-        let kept: Option<RetainedMessage> =
+        let retained: Option<RetainedMessage> =
             rows.row("deleted message", &key::deleted_message(account, self.modseq, uid))?;
-        kept.map(|kept| Ok((HotRow::from_bytes(&kept.hot)?, kept.cold)))
+        retained
+            .map(|retained| Ok((HotRow::from_bytes(&retained.hot)?, retained.cold)))
             .transpose()
     }
 
     /// The keywords of one message of the deletion.
     pub(crate) fn keywords(&self, hot: &HotRow) -> Vec<Keyword> {
-        let known = |number| self.row.keywords.get(&u32::try_from(number).ok()?).cloned();
-        hot.keywords.iter().filter_map(known).collect()
+        let keyword_of = |number| self.row.keywords.get(&u32::try_from(number).ok()?).cloned();
+        hot.keywords.iter().filter_map(keyword_of).collect()
     }
 
     /// Removes the rows of one message of the deletion. The caller has to release the body.
-    pub(crate) fn remove(&mut self, work: &mut WriteBuffer<'_, '_>, uid: Uid, hot: &HotRow) {
-        let (account, mailbox) = (self.account, self.row.place.mailbox);
+    pub(crate) fn remove(&mut self, buffer: &mut WriteBuffer<'_, '_>, uid: Uid, hot: &HotRow) {
+        let (account, mailbox) = (self.account, self.row.location.mailbox);
         if self.row.is_mailbox_deletion {
-            work.delete(key::hot(account, mailbox, uid));
-            work.delete(key::cold(account, mailbox, uid));
+            buffer.delete(key::hot(account, mailbox, uid));
+            buffer.delete(key::cold(account, mailbox, uid));
         } else {
-            work.delete(key::deleted_message(account, self.modseq, uid));
+            buffer.delete(key::deleted_message(account, self.modseq, uid));
         }
         self.row.remaining = self.row.remaining.minus(Amount::of(hot));
     }
 
     /// Writes the deletion and its account's total. Removes the deletion if no message is left.
-    pub(crate) fn close(self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
-        let mut total = deleted_total(work, self.account)?;
-        total.mail = total.mail.minus(self.counted.minus(self.row.remaining));
+    pub(crate) fn close(self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        let mut total = deleted_total(buffer, self.account)?;
+        total.mail = total.mail.minus(self.amount_in_total.minus(self.row.remaining));
         if self.row.remaining.messages > 0 {
-            work.put(key::deletion(self.account, self.modseq), &self.row);
+            buffer.put(key::deletion(self.account, self.modseq), &self.row);
         } else {
-            work.delete(key::deletion(self.account, self.modseq));
-            work.delete(key::deletion_age(self.row.deleted_ms, self.account, self.modseq));
-            total.deletions = total.deletions.minus(self.row.own_amount());
+            buffer.delete(key::deletion(self.account, self.modseq));
+            buffer.delete(key::deletion_age(self.row.deleted_ms, self.account, self.modseq));
+            total.deletions = total.deletions.minus(self.row.row_charge());
         }
         match total.deletions.messages {
-            0 => work.delete(key::deleted_total(self.account)),
-            _ => work.put(key::deleted_total(self.account), &total),
+            0 => buffer.delete(key::deleted_total(self.account)),
+            _ => buffer.put(key::deleted_total(self.account), &total),
         }
         Ok(())
     }
@@ -145,15 +146,15 @@ impl Deletion {
 
 /// Decodes the hot row from the row of a retained expunged message.
 pub(crate) fn deleted_hot_row(bytes: &[u8]) -> Result<HotRow, Failure> {
-    let kept: RetainedMessage = codec::decode("deleted message", bytes)?;
-    Ok(HotRow::from_bytes(&kept.hot)?)
+    let retained: RetainedMessage = codec::decode("deleted message", bytes)?;
+    Ok(HotRow::from_bytes(&retained.hot)?)
 }
 
 /// Purges retained mail within one log entry, until it reaches a goal or uses up the entry's row budget.
 #[derive(Default)]
 pub(crate) struct DeletedMailPurger {
     /// Rows and pieces that the entry may still remove.
-    rows: usize,
+    row_budget: usize,
     /// The amount by which the account still exceeds its limit.
     surplus: Amount,
     /// The body bytes to free.
@@ -166,9 +167,9 @@ pub(crate) struct DeletedMailPurger {
 
 impl DeletedMailPurger {
     /// Creates a purger that stops once `wanted_bytes` of bodies are freed.
-    pub(crate) fn freeing(wanted_bytes: u64) -> Self {
+    pub(crate) fn with_byte_goal(wanted_bytes: u64) -> Self {
         Self {
-            rows: SWEEP_ROWS,
+            row_budget: SWEEP_ROWS,
             wanted_bytes,
             ..Self::default()
         }
@@ -179,15 +180,19 @@ impl DeletedMailPurger {
     }
 
     pub(crate) fn should_continue(&self) -> bool {
-        self.rows > 0 && !self.has_reached_goal()
+        self.row_budget > 0 && !self.has_reached_goal()
     }
 
     /// Purges messages of one deletion, lowest UIDs first.
-    pub(crate) fn purge_from(&mut self, work: &mut WriteBuffer<'_, '_>, mut deletion: Deletion) -> Result<(), Failure> {
+    pub(crate) fn purge_from(
+        &mut self,
+        buffer: &mut WriteBuffer<'_, '_>,
+        mut deletion: Deletion,
+    ) -> Result<(), Failure> {
         // An account at its limit purges about one message per newly deleted message, so the first pages are small.
-        let mut page = 1;
+        let mut page_size = 1;
         while deletion.row.remaining.messages > 0 && self.should_continue() {
-            let messages = deletion.messages(work, deletion.row.from_uid, page)?;
+            let messages = deletion.messages(buffer, deletion.row.from_uid, page_size)?;
             if messages.is_empty() {
                 // The erasure of the account has already removed the messages.
                 deletion.row.remaining = Amount::default();
@@ -196,51 +201,51 @@ impl DeletedMailPurger {
                 if !self.should_continue() {
                     break;
                 }
-                deletion.remove(work, uid, &hot);
+                deletion.remove(buffer, uid, &hot);
                 deletion.row.from_uid = uid.get();
-                let pieces = release(work, hot.body)?;
+                let pieces = release(buffer, hot.body)?;
                 self.messages += 1;
                 self.freed_bytes += if pieces > 0 { hot.size.into() } else { 0 };
-                self.count(Amount::of(&hot), 1 + pieces);
+                self.record_purged(Amount::of(&hot), 1 + pieces);
             }
-            page = self.rows.min(2 * page);
+            page_size = self.row_budget.min(2 * page_size);
         }
         if deletion.row.remaining.messages == 0 {
-            self.count(deletion.row.own_amount(), 1);
+            self.record_purged(deletion.row.row_charge(), 1);
         }
-        deletion.close(work)
+        deletion.close(buffer)
     }
 
-    fn count(&mut self, gone: Amount, rows: usize) {
-        self.surplus = self.surplus.minus(gone);
-        self.rows = self.rows.saturating_sub(rows);
+    fn record_purged(&mut self, purged: Amount, rows: usize) {
+        self.surplus = self.surplus.minus(purged);
+        self.row_budget = self.row_budget.saturating_sub(rows);
     }
 }
 
 /// Purges an account's oldest deleted mail beyond its limit, removing at most `rows` rows. A sweep purges any remaining surplus.
 pub(crate) fn trim_deleted(
-    work: &mut WriteBuffer<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     row: &AccountRow,
     rows: usize,
 ) -> Result<(), Failure> {
-    let mut total = deleted_total(work, account)?;
+    let mut total = deleted_total(buffer, account)?;
     let mut purger = DeletedMailPurger {
-        rows,
+        row_budget: rows,
         surplus: total.mail.plus(total.deletions).minus(row.deleted_limit()),
         ..DeletedMailPurger::default()
     };
     while purger.should_continue() {
-        let Some(oldest) = Deletion::since(work, account, total.since, 1)?.pop() else {
+        let Some(oldest) = Deletion::list_since(buffer, account, total.since, 1)?.pop() else {
             return Ok(());
         };
         total.since = oldest.modseq;
-        work.put(key::deleted_total(account), &total);
-        purger.purge_from(work, oldest)?;
-        total = deleted_total(work, account)?;
+        buffer.put(key::deleted_total(account), &total);
+        purger.purge_from(buffer, oldest)?;
+        total = deleted_total(buffer, account)?;
     }
     if !purger.has_reached_goal() {
-        work.put_bytes(due_row(0, &Due::DeletedSurplus(account)), Vec::new());
+        buffer.put_bytes(due_row(0, &Due::DeletedSurplus(account)), Vec::new());
     }
     Ok(())
 }
@@ -248,15 +253,15 @@ pub(crate) fn trim_deleted(
 impl AccountTxn<'_, '_, '_> {
     /// Expunges messages and retains them for undelete. Their tombstones are bare (hold no copy of the rows) from the start,
     /// because sessions read the retained rows (DESIGN M11).
-    pub(crate) fn expunge_and_retain(&mut self, mailbox: MailboxId, found: &[(Uid, HotRow)]) -> Result<(), Failure> {
-        if found.is_empty() {
+    pub(crate) fn expunge_and_retain(&mut self, mailbox: MailboxId, messages: &[(Uid, HotRow)]) -> Result<(), Failure> {
+        if messages.is_empty() {
             return Ok(());
         }
         let (account, modseq) = (self.account, self.modseq);
-        let mut deletion = self.deletion_in(mailbox)?;
-        let is_used = |number: &u32| found.iter().any(|(_, hot)| hot.keywords.contains(*number as usize));
+        let mut deletion = self.new_deletion_row(mailbox)?;
+        let is_used = |number: &u32| messages.iter().any(|(_, hot)| hot.keywords.contains(*number as usize));
         deletion.keywords.retain(|number, _| is_used(number));
-        for (uid, hot) in found {
+        for (uid, hot) in messages {
             let cold = self.remove_message(mailbox, *uid, hot)?;
             let tombstone = TombstoneRow {
                 modseq,
@@ -264,48 +269,48 @@ impl AccountTxn<'_, '_, '_> {
                 email: cold.email,
                 body: hot.body,
                 retained: None,
-                bare: None,
+                bare_tombstone_number: None,
             };
-            put_bare_tombstone(self.work, account, mailbox, *uid, tombstone)?;
-            let kept = RetainedMessage {
+            put_bare_tombstone(self.buffer, account, mailbox, *uid, tombstone)?;
+            let retained = RetainedMessage {
                 hot: hot.to_bytes(),
                 cold,
             };
-            self.work.put(key::deleted_message(account, modseq, *uid), &kept);
+            self.buffer.put(key::deleted_message(account, modseq, *uid), &retained);
             self.repay_overdraft(Amount::of(hot));
             deletion.remaining = deletion.remaining.plus(Amount::of(hot));
         }
-        self.trim_tombstones(2 * found.len() + SWEEP_ROWS)?;
-        self.record_deletion(&deletion, 2 * found.len() + SWEEP_ROWS)
+        self.trim_tombstones(2 * messages.len() + SWEEP_ROWS)?;
+        self.record_deletion(&deletion, 2 * messages.len() + SWEEP_ROWS)
     }
 
     /// Retains a mailbox that this command is about to delete. No row of its messages is touched.
-    pub(crate) fn retain_mailbox(&mut self, mailbox: MailboxId, held: Amount) -> Result<(), Failure> {
+    pub(crate) fn retain_mailbox(&mut self, mailbox: MailboxId, contents: Amount) -> Result<(), Failure> {
         let deletion = DeletionRow {
             is_mailbox_deletion: true,
-            remaining: held,
-            ..self.deletion_in(mailbox)?
+            remaining: contents,
+            ..self.new_deletion_row(mailbox)?
         };
         self.record_deletion(&deletion, SWEEP_ROWS)
     }
 
     /// Builds a deletion row that has no messages yet and all keywords of the mailbox.
-    fn deletion_in(&self, mailbox: MailboxId) -> Result<DeletionRow, Failure> {
-        let mut above = Vec::new();
-        let mut at = mailbox_row(self.work, self.account, mailbox)?.parent;
-        while at != TOP && above.len() < DEPTH_MAX {
-            above.push(at);
-            at = mailbox_row(self.work, self.account, at)?.parent;
+    fn new_deletion_row(&self, mailbox: MailboxId) -> Result<DeletionRow, Failure> {
+        let mut ancestor_ids = Vec::new();
+        let mut ancestor = mailbox_row(self.buffer, self.account, mailbox)?.parent;
+        while ancestor != TOP && ancestor_ids.len() < DEPTH_MAX {
+            ancestor_ids.push(ancestor);
+            ancestor = mailbox_row(self.buffer, self.account, ancestor)?.parent;
         }
-        above.reverse();
-        let name = name_of(self.work, self.account, mailbox)?;
-        let keywords = keywords_row(self.work, self.account, mailbox)?.keywords;
+        ancestor_ids.reverse();
+        let name = name_of(self.buffer, self.account, mailbox)?;
+        let keywords = keywords_row(self.buffer, self.account, mailbox)?.keywords;
         Ok(DeletionRow {
-            deleted_ms: self.work.now_ms(),
-            place: MailboxLocation {
+            deleted_ms: self.buffer.now_ms(),
+            location: MailboxLocation {
                 mailbox,
                 name,
-                ancestors: above,
+                ancestors: ancestor_ids,
             },
             is_mailbox_deletion: false,
             keywords: (0..).zip(keywords).collect(),
@@ -317,16 +322,16 @@ impl AccountTxn<'_, '_, '_> {
     /// Records this command's deletion, and purges at most `rows` rows of older ones to stay within the limit.
     fn record_deletion(&mut self, deletion: &DeletionRow, rows: usize) -> Result<(), Failure> {
         let (account, modseq) = (self.account, self.modseq);
-        let mut total = deleted_total(self.work, account)?;
+        let mut total = deleted_total(self.buffer, account)?;
         if total.deletions.messages == 0 {
             total.since = modseq;
         }
         total.mail = total.mail.plus(deletion.remaining);
-        total.deletions = total.deletions.plus(deletion.own_amount());
-        self.work.put(key::deleted_total(account), &total);
-        self.work.put(key::deletion(account, modseq), deletion);
-        let age = key::deletion_age(deletion.deleted_ms, account, modseq);
-        self.work.put_bytes(age, Vec::new());
-        trim_deleted(self.work, account, &self.row, rows)
+        total.deletions = total.deletions.plus(deletion.row_charge());
+        self.buffer.put(key::deleted_total(account), &total);
+        self.buffer.put(key::deletion(account, modseq), deletion);
+        let age_key = key::deletion_age(deletion.deleted_ms, account, modseq);
+        self.buffer.put_bytes(age_key, Vec::new());
+        trim_deleted(self.buffer, account, &self.row, rows)
     }
 }

@@ -6,24 +6,27 @@
 
 use mail_model::{MailboxId, SpecialUse};
 
-use super::special::holders;
+use super::special::special_use_holders;
 use super::{AccountTxn, TOP, all_mailboxes, check_counts, child};
 use crate::rows::Failure;
 
 impl AccountTxn<'_, '_, '_> {
     /// Returns the account's Junk mailbox, if it can accept one more message.
-    pub(crate) fn junk(&mut self) -> Result<Option<MailboxId>, Failure> {
-        let all = all_mailboxes(self.work, self.account)?;
-        let Some(junk) = holders(&all).get(&SpecialUse::Junk).and_then(|id| all.get(id)) else {
-            return self.make_junk();
+    pub(crate) fn junk_mailbox(&mut self) -> Result<Option<MailboxId>, Failure> {
+        let mailboxes = all_mailboxes(self.buffer, self.account)?;
+        let Some(junk) = special_use_holders(&mailboxes)
+            .get(&SpecialUse::Junk)
+            .and_then(|id| mailboxes.get(id))
+        else {
+            return self.create_junk_mailbox();
         };
-        let is_below_limit = check_counts(self.work.level(), 0, u64::from(junk.messages) + 1).is_ok();
+        let is_below_limit = check_counts(self.buffer.level(), 0, u64::from(junk.messages) + 1).is_ok();
         Ok((is_below_limit && junk.next_uid() <= u64::from(u32::MAX)).then_some(junk.id))
     }
 
-    fn make_junk(&mut self) -> Result<Option<MailboxId>, Failure> {
+    fn create_junk_mailbox(&mut self) -> Result<Option<MailboxId>, Failure> {
         let (name, special) = (SpecialUse::Junk.mailbox(), Some(SpecialUse::Junk));
-        let id = match child(self.work, self.account, TOP, name)? {
+        let id = match child(self.buffer, self.account, TOP, name)? {
             None => match self.create(TOP, name, special) {
                 Err(Failure::Rejected(_)) => return Ok(None),
                 created => created?,

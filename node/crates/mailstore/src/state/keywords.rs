@@ -17,7 +17,7 @@ pub(crate) fn keywords_row(rows: &impl Rows, account: AccountId, mailbox: Mailbo
 
 /// Returns the numbers of the `wanted` keywords, and registers those that are new.
 pub(crate) fn keyword_bits(
-    work: &mut WriteBuffer<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
     wanted: &[Keyword],
@@ -29,12 +29,12 @@ pub(crate) fn keyword_bits(
     if wanted.is_empty() {
         return Ok(bits);
     }
-    let mut row = keywords_row(work, account, mailbox)?;
-    let before = row.keywords.len();
+    let mut row = keywords_row(buffer, account, mailbox)?;
+    let previous_count = row.keywords.len();
     for keyword in wanted {
         // Decoding does not validate a keyword, and one that is not an atom must not reach a client.
         Keyword::new(keyword.as_str()).map_err(|_| Rejection::Malformed)?;
-        let number = row.keywords.iter().position(|known| known == keyword);
+        let number = row.keywords.iter().position(|registered| registered == keyword);
         let number = number.unwrap_or(row.keywords.len());
         if number >= KEYWORDS_PER_MAILBOX {
             return Err(Rejection::Limit(LimitKind::KeywordsOfMailbox).into());
@@ -44,8 +44,8 @@ pub(crate) fn keyword_bits(
         }
         bits.insert(number);
     }
-    if row.keywords.len() > before {
-        work.put(key::keywords(account, mailbox), &row);
+    if row.keywords.len() > previous_count {
+        buffer.put(key::keywords(account, mailbox), &row);
     }
     Ok(bits)
 }
@@ -64,7 +64,7 @@ pub(crate) fn registered_bits(
             .keywords
             .iter()
             .enumerate()
-            .filter(|(_, known)| wanted.contains(known));
+            .filter(|(_, registered)| wanted.contains(registered));
         numbers.for_each(|(number, _)| bits.insert(number));
     }
     Ok(bits)

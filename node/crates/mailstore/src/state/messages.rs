@@ -16,9 +16,9 @@ use crate::record::{
 };
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, missing};
-use crate::state::tombstones::due_of;
+use crate::state::tombstones::tombstone_due_key;
 use crate::state::{
-    AccountTxn, DeletedMailFate, StoredBody, check_imported_uidl, keyword_bits, keywords_row, reference,
+    AccountTxn, DeletedMailFate, StoredBody, add_body_reference, check_imported_uidl, keyword_bits, keywords_row,
     registered_bits,
 };
 use crate::uid_set::UidSet;
@@ -43,32 +43,32 @@ pub(crate) struct NewMailboxMessage {
 
 impl AccountTxn<'_, '_, '_> {
     /// Adds a message under the next UID.
-    pub(crate) fn add(&mut self, mailbox: MailboxId, new: NewMailboxMessage) -> Result<Uid, Failure> {
-        if new.prefix.len() > PREFIX_BYTES_MAX {
+    pub(crate) fn add(&mut self, mailbox: MailboxId, message: NewMailboxMessage) -> Result<Uid, Failure> {
+        if message.prefix.len() > PREFIX_BYTES_MAX {
             return Err(Rejection::Limit(LimitKind::Size).into());
         }
-        let size = |body: u64| u32::try_from(body + new.prefix.len() as u64);
+        let size = |body: u64| u32::try_from(body + message.prefix.len() as u64);
         let too_large = |_| Rejection::Limit(LimitKind::Size);
         let hot = HotRow {
-            flags: new.flags,
-            keywords: new.keywords,
+            flags: message.flags,
+            keywords: message.keywords,
             modseq: self.modseq,
             created_modseq: self.modseq,
-            date: new.date,
-            size: size(new.body.facts.size).map_err(too_large)?,
-            pop3_size: new
+            date: message.date,
+            size: size(message.body.facts.size).map_err(too_large)?,
+            pop3_size: message
                 .downgraded_size
-                .unwrap_or(size(new.body.facts.pop3_size).map_err(too_large)?),
-            body: new.body.id,
-            has_pop3_identity: new.pop3.is_some(),
-            has_downgrade: new.downgraded_size.is_some(),
+                .unwrap_or(size(message.body.facts.pop3_size).map_err(too_large)?),
+            body: message.body.id,
+            has_pop3_identity: message.pop3.is_some(),
+            has_downgrade: message.downgraded_size.is_some(),
         };
         let cold = ColdRow {
-            email: new.email,
-            thread: new.thread,
-            prefix: new.prefix,
-            saved_ms: self.work.now_ms(),
-            pop3: new.pop3,
+            email: message.email,
+            thread: message.thread,
+            prefix: message.prefix,
+            saved_ms: self.buffer.now_ms(),
+            pop3: message.pop3,
         };
         self.insert(mailbox, &hot, &cold)
     }
@@ -79,11 +79,11 @@ impl AccountTxn<'_, '_, '_> {
         copied.modseq = self.modseq;
         copied.created_modseq = self.modseq;
         copied.has_pop3_identity = false;
-        let mut cold: ColdRow = cold_row(self.work, self.account, from, uid)?;
-        cold.saved_ms = self.work.now_ms();
+        let mut cold: ColdRow = cold_row(self.buffer, self.account, from, uid)?;
+        cold.saved_ms = self.buffer.now_ms();
         // A UIDL is unique in its maildrop and identifies the original message, so the copy does not inherit it.
         cold.pop3 = None;
-        copied.keywords = self.translate(from, to, &hot.keywords)?;
+        copied.keywords = self.translate_keywords(from, to, &hot.keywords)?;
         self.insert(to, &copied, &cold)
     }
 
@@ -97,7 +97,7 @@ impl AccountTxn<'_, '_, '_> {
     ) -> Result<Uid, Failure> {
         let hot = HotRow {
             flags: hot.flags.without(SystemFlags::DELETED),
-            keywords: self.bits_in(to, keywords)?,
+            keywords: self.keyword_bits_in(to, keywords)?,
             modseq: self.modseq,
             created_modseq: self.modseq,
             // No UIDL is used twice (DESIGN M9).
@@ -109,21 +109,29 @@ impl AccountTxn<'_, '_, '_> {
 
     /// Maps keywords to the target mailbox. Those beyond its limit are dropped, because a message must always be movable (RFC
     /// 3501, section 6.4.7).
-    fn translate(&mut self, from: MailboxId, to: MailboxId, bits: &KeywordBits) -> Result<KeywordBits, Failure> {
+    fn translate_keywords(
+        &mut self,
+        from: MailboxId,
+        to: MailboxId,
+        bits: &KeywordBits,
+    ) -> Result<KeywordBits, Failure> {
         if from == to || bits.is_empty() {
             return Ok(bits.clone());
         }
-        let known = keywords_row(self.work, self.account, from)?.keywords;
-        let keywords: Vec<_> = bits.iter().filter_map(|number| known.get(number).cloned()).collect();
-        self.bits_in(to, &keywords)
+        let source_keywords = keywords_row(self.buffer, self.account, from)?.keywords;
+        let keywords: Vec<_> = bits
+            .iter()
+            .filter_map(|number| source_keywords.get(number).cloned())
+            .collect();
+        self.keyword_bits_in(to, &keywords)
     }
 
     /// Returns the numbers of keywords in a mailbox. If new keywords would exceed its limit, returns only those already
     /// registered.
-    pub(crate) fn bits_in(&mut self, to: MailboxId, keywords: &[Keyword]) -> Result<KeywordBits, Failure> {
-        match keyword_bits(self.work, self.account, to, keywords) {
+    pub(crate) fn keyword_bits_in(&mut self, to: MailboxId, keywords: &[Keyword]) -> Result<KeywordBits, Failure> {
+        match keyword_bits(self.buffer, self.account, to, keywords) {
             Err(Failure::Rejected(Rejection::Limit(LimitKind::KeywordsOfMailbox))) => {
-                registered_bits(self.work, self.account, to, keywords)
+                registered_bits(self.buffer, self.account, to, keywords)
             }
             bits => bits,
         }
@@ -133,7 +141,7 @@ impl AccountTxn<'_, '_, '_> {
         self.check_writable(mailbox)?;
         if let Some(pop3) = &cold.pop3 {
             let uid_validity = self.mailbox(mailbox)?.uid_validity;
-            check_imported_uidl(self.work, self.account, (mailbox, uid_validity), &pop3.uidl)?;
+            check_imported_uidl(self.buffer, self.account, (mailbox, uid_validity), &pop3.uidl)?;
         }
         let row = self.touch_messages(mailbox)?;
         let next = u32::try_from(row.next_uid()).ok().and_then(Uid::new);
@@ -141,18 +149,18 @@ impl AccountTxn<'_, '_, '_> {
         (row.uid_next, row.uid_floor) = (row.next_uid() + 1, None);
         row.messages += 1;
         row.bytes += u64::from(hot.size);
-        count_flags(row, hot.flags, SystemFlags::NONE, true);
+        update_flag_counts(row, hot.flags, SystemFlags::NONE, true);
         self.row.messages += 1;
         self.row.used_bytes += u64::from(hot.size);
         let account = self.account;
-        self.work.put_bytes(key::hot(account, mailbox, uid), hot);
-        self.work.put(key::cold(account, mailbox, uid), cold);
-        self.work
+        self.buffer.put_bytes(key::hot(account, mailbox, uid), hot);
+        self.buffer.put(key::cold(account, mailbox, uid), cold);
+        self.buffer
             .put_bytes(key::change(account, mailbox, hot.modseq, uid), CHANGED);
         if let Some(pop3) = &cold.pop3 {
-            self.work.put(key::uidl(account, mailbox, &pop3.uidl), &uid);
+            self.buffer.put(key::uidl(account, mailbox, &pop3.uidl), &uid);
         }
-        reference(self.work, hot.body)?;
+        add_body_reference(self.buffer, hot.body)?;
         Ok(uid)
     }
 
@@ -169,14 +177,14 @@ impl AccountTxn<'_, '_, '_> {
             return Ok(false);
         }
         let row = self.touch_messages(mailbox)?;
-        count_flags(row, flags, hot.flags, false);
+        update_flag_counts(row, flags, hot.flags, false);
         let mut changed = hot.clone();
         (changed.flags, changed.keywords, changed.modseq) = (flags, keywords, self.modseq);
         let account = self.account;
-        self.work.delete(key::change(account, mailbox, hot.modseq, uid));
-        self.work
+        self.buffer.delete(key::change(account, mailbox, hot.modseq, uid));
+        self.buffer
             .put_bytes(key::change(account, mailbox, changed.modseq, uid), CHANGED);
-        self.work.put_bytes(key::hot(account, mailbox, uid), &changed);
+        self.buffer.put_bytes(key::hot(account, mailbox, uid), &changed);
         Ok(true)
     }
 
@@ -184,29 +192,29 @@ impl AccountTxn<'_, '_, '_> {
     pub(crate) fn expunge(
         &mut self,
         mailbox: MailboxId,
-        found: &[(Uid, HotRow)],
-        leaving: ExpungeReason,
+        messages: &[(Uid, HotRow)],
+        reason: ExpungeReason,
     ) -> Result<(), Failure> {
-        for (uid, hot) in found {
+        for (uid, hot) in messages {
             self.expunge_one(mailbox, *uid, hot)?;
-            if leaving == ExpungeReason::Deleted {
+            if reason == ExpungeReason::Deleted {
                 self.repay_overdraft(Amount::of(hot));
             }
         }
-        self.retain_bodies(mailbox, found, leaving)
+        self.retain_bodies(mailbox, messages, reason)
     }
 
     /// Expunges messages that their owner deletes.
     pub(crate) fn delete(
         &mut self,
         mailbox: MailboxId,
-        found: &[(Uid, HotRow)],
+        messages: &[(Uid, HotRow)],
         fate: DeletedMailFate,
     ) -> Result<(), Failure> {
         match fate {
-            DeletedMailFate::Retained if !self.is_restored(mailbox)? => self.expunge_and_retain(mailbox, found),
+            DeletedMailFate::Retained if !self.is_restored(mailbox)? => self.expunge_and_retain(mailbox, messages),
             DeletedMailFate::Retained | DeletedMailFate::Discarded => {
-                self.expunge(mailbox, found, ExpungeReason::Deleted)
+                self.expunge(mailbox, messages, ExpungeReason::Deleted)
             }
         }
     }
@@ -220,23 +228,23 @@ impl AccountTxn<'_, '_, '_> {
         row.deleted -= u32::from(row.deleted > 0 && hot.flags.contains(SystemFlags::DELETED));
         self.row.messages = self.row.messages.saturating_sub(1);
         self.row.used_bytes = self.row.used_bytes.saturating_sub(u64::from(hot.size));
-        self.count_restored(mailbox, |sum| sum.minus(Amount::of(hot)))?;
+        self.update_restored_total(mailbox, |sum| sum.minus(Amount::of(hot)))?;
         let (account, modseq) = (self.account, self.modseq);
-        let cold = cold_row(self.work, account, mailbox, uid)?;
+        let cold = cold_row(self.buffer, account, mailbox, uid)?;
         if let Some(pop3) = &cold.pop3 {
-            self.work.delete(key::uidl(account, mailbox, &pop3.uidl));
+            self.buffer.delete(key::uidl(account, mailbox, &pop3.uidl));
         }
-        self.work.delete(key::hot(account, mailbox, uid));
-        self.work.delete(key::cold(account, mailbox, uid));
-        self.work.delete(key::change(account, mailbox, hot.modseq, uid));
-        self.work
+        self.buffer.delete(key::hot(account, mailbox, uid));
+        self.buffer.delete(key::cold(account, mailbox, uid));
+        self.buffer.delete(key::change(account, mailbox, hot.modseq, uid));
+        self.buffer
             .put_bytes(key::change(account, mailbox, modseq, uid), EXPUNGED);
         Ok(cold)
     }
 
     fn expunge_one(&mut self, mailbox: MailboxId, uid: Uid, hot: &HotRow) -> Result<(), Failure> {
         let cold = self.remove_message(mailbox, uid, hot)?;
-        let (account, modseq, now) = (self.account, self.modseq, self.work.now_ms());
+        let (account, modseq, now) = (self.account, self.modseq, self.buffer.now_ms());
         let tombstone = TombstoneRow {
             modseq,
             expunged_ms: now,
@@ -246,22 +254,24 @@ impl AccountTxn<'_, '_, '_> {
                 hot: hot.to_bytes(),
                 cold,
             }),
-            bare: None,
+            bare_tombstone_number: None,
         };
-        self.work.put(key::tombstone(account, mailbox, uid), &tombstone);
-        let due = due_of(account, mailbox, uid, &tombstone);
-        self.work.put_bytes(due, Vec::new());
+        self.buffer.put(key::tombstone(account, mailbox, uid), &tombstone);
+        let due = tombstone_due_key(account, mailbox, uid, &tombstone);
+        self.buffer.put_bytes(due, Vec::new());
         Ok(())
     }
 }
 
 /// Updates a mailbox's counts for a change of flags from `before` to `after`. A new message was not counted before.
-fn count_flags(row: &mut MailboxRow, after: SystemFlags, before: SystemFlags, is_new: bool) {
+fn update_flag_counts(row: &mut MailboxRow, after: SystemFlags, before: SystemFlags, is_new: bool) {
     let unseen_before = !is_new && !before.contains(SystemFlags::SEEN);
     let deleted_before = !is_new && before.contains(SystemFlags::DELETED);
-    let moved = |count: u32, was: bool, is: bool| count.saturating_sub(u32::from(was)) + u32::from(is);
-    row.unseen = moved(row.unseen, unseen_before, !after.contains(SystemFlags::SEEN));
-    row.deleted = moved(row.deleted, deleted_before, after.contains(SystemFlags::DELETED));
+    let adjust_count = |count: u32, was_counted: bool, is_counted: bool| {
+        count.saturating_sub(u32::from(was_counted)) + u32::from(is_counted)
+    };
+    row.unseen = adjust_count(row.unseen, unseen_before, !after.contains(SystemFlags::SEEN));
+    row.deleted = adjust_count(row.deleted, deleted_before, after.contains(SystemFlags::DELETED));
 }
 
 pub(super) fn cold_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId, uid: Uid) -> Result<ColdRow, Failure> {
@@ -286,27 +296,27 @@ pub(crate) fn hot_rows(
     account: AccountId,
     mailbox: MailboxId,
     uids: &UidSet,
-    most: usize,
+    messages_max: usize,
 ) -> Result<Vec<(Uid, HotRow)>, Failure> {
     if !uids.is_valid() || uids.ranges().len() > crate::limits::UID_RANGES_MAX {
         return Err(Rejection::Malformed.into());
     }
-    let mut found = Vec::new();
+    let mut messages = Vec::new();
     for range in uids.ranges() {
         if range.first == range.last {
-            found.extend(hot_row(rows, account, mailbox, range.first)?.map(|hot| (range.first, hot)));
+            messages.extend(hot_row(rows, account, mailbox, range.first)?.map(|hot| (range.first, hot)));
         } else {
-            let range = key::hots_between(account, mailbox, range.first.get(), range.last.get());
-            for (key, bytes) in rows.rows(&range, most + 1 - found.len())? {
+            let range = key::hot_rows_between(account, mailbox, range.first.get(), range.last.get());
+            for (key, bytes) in rows.rows(&range, messages_max + 1 - messages.len())? {
                 let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a hot row"))?;
-                found.push((uid, HotRow::from_bytes(&bytes)?));
+                messages.push((uid, HotRow::from_bytes(&bytes)?));
             }
         }
-        if found.len() > most {
+        if messages.len() > messages_max {
             return Err(Rejection::Limit(LimitKind::Messages).into());
         }
     }
-    Ok(found)
+    Ok(messages)
 }
 
 /// The rows of an expunged message, as long as they are retained (DESIGN M11).
@@ -320,8 +330,12 @@ pub(crate) fn retained_message(
     match tombstone {
         None => Ok(None),
         Some(TombstoneRow {
-            retained: Some(kept), ..
-        }) => Ok(Some(kept)),
-        Some(bare) => rows.row("deleted message", &key::deleted_message(account, bare.modseq, uid)),
+            retained: Some(message),
+            ..
+        }) => Ok(Some(message)),
+        Some(bare_tombstone) => rows.row(
+            "deleted message",
+            &key::deleted_message(account, bare_tombstone.modseq, uid),
+        ),
     }
 }

@@ -49,14 +49,14 @@ impl MetadataRow {
         Ok(())
     }
 
-    fn with(self, entry: EntryRow) -> Self {
+    fn plus_entry(self, entry: EntryRow) -> Self {
         Self {
             entries: self.entries + 1,
             bytes: self.bytes + entry.bytes,
         }
     }
 
-    fn without(self, entry: EntryRow) -> Self {
+    fn minus_entry(self, entry: EntryRow) -> Self {
         Self {
             entries: self.entries.saturating_sub(1),
             bytes: self.bytes.saturating_sub(entry.bytes),
@@ -77,26 +77,26 @@ impl AccountTxn<'_, '_, '_> {
             key::entry(account, mailbox, name),
             key::entry_value(account, mailbox, name),
         );
-        let mut sums = metadata_row(self.work, account)?;
-        if let Some(old) = self.work.row("entry row", &entry_key)? {
-            sums = sums.without(old);
+        let mut totals = metadata_row(self.buffer, account)?;
+        if let Some(old) = self.buffer.row("entry row", &entry_key)? {
+            totals = totals.minus_entry(old);
         }
         if let Some(value) = value {
             let entry = EntryRow {
                 modseq: self.modseq,
                 bytes: (name.as_str().len() + value.0.len()) as u64,
             };
-            sums = sums.with(entry);
-            self.work.put(entry_key, &entry);
-            self.work.put(value_key, value);
+            totals = totals.plus_entry(entry);
+            self.buffer.put(entry_key, &entry);
+            self.buffer.put(value_key, value);
         } else {
-            self.work.delete(entry_key);
-            self.work.delete(value_key);
+            self.buffer.delete(entry_key);
+            self.buffer.delete(value_key);
         }
-        if sums.entries == 0 {
-            self.work.delete(key::metadata(account));
+        if totals.entries == 0 {
+            self.buffer.delete(key::metadata(account));
         } else {
-            self.work.put(key::metadata(account), &sums);
+            self.buffer.put(key::metadata(account), &totals);
         }
         Ok(())
     }
@@ -112,8 +112,12 @@ impl AccountTxn<'_, '_, '_> {
     /// Copies each entry of a mailbox to a new one, as far as the account's limits allow.
     pub(crate) fn copy_entries(&mut self, from: MailboxId, to: MailboxId) -> Result<(), Failure> {
         for (_, name, entry) in self.entries_of(from)? {
-            if metadata_row(self.work, self.account)?.with(entry).check().is_ok() {
-                let value = entry_value(self.work, self.account, from, &name)?;
+            if metadata_row(self.buffer, self.account)?
+                .plus_entry(entry)
+                .check()
+                .is_ok()
+            {
+                let value = entry_value(self.buffer, self.account, from, &name)?;
                 self.set_entry(to, &name, value.as_ref())?;
             }
         }
@@ -121,9 +125,9 @@ impl AccountTxn<'_, '_, '_> {
     }
 
     fn entries_of(&self, mailbox: MailboxId) -> Result<Vec<(MailboxId, EntryName, EntryRow)>, Failure> {
-        if self.work.level() < Level::METADATA {
+        if self.buffer.level() < Level::METADATA {
             return Ok(Vec::new());
         }
-        entries(self.work, self.account, Some(mailbox))
+        entries(self.buffer, self.account, Some(mailbox))
     }
 }

@@ -24,21 +24,21 @@ pub(crate) fn child(
 
 /// Looks up a mailbox by its full name.
 pub(crate) fn find(rows: &impl Rows, account: AccountId, name: &MailboxName) -> Result<MailboxId, Failure> {
-    let mut at = TOP;
+    let mut current_id = TOP;
     for leaf in name.leaves() {
-        at = child(rows, account, at, leaf)?.ok_or(Rejection::NoSuchMailbox)?;
+        current_id = child(rows, account, current_id, leaf)?.ok_or(Rejection::NoSuchMailbox)?;
     }
-    Ok(at)
+    Ok(current_id)
 }
 
 /// Builds the full name of a mailbox by walking up its parents.
 pub(crate) fn name_of(rows: &impl Rows, account: AccountId, mailbox: MailboxId) -> Result<String, Failure> {
     let mut leaves = Vec::new();
-    let mut at = mailbox;
-    while at != TOP && leaves.len() <= mail_model::DEPTH_MAX {
-        let row = mailbox_row(rows, account, at)?;
+    let mut current_id = mailbox;
+    while current_id != TOP && leaves.len() <= mail_model::DEPTH_MAX {
+        let row = mailbox_row(rows, account, current_id)?;
         leaves.push(row.leaf);
-        at = row.parent;
+        current_id = row.parent;
     }
     leaves.reverse();
     Ok(leaves.join(&SEPARATOR.to_string()))
@@ -46,26 +46,26 @@ pub(crate) fn name_of(rows: &impl Rows, account: AccountId, mailbox: MailboxId) 
 
 /// All mailboxes of an account by their ids.
 pub(crate) fn all_mailboxes(rows: &impl Rows, account: AccountId) -> Result<BTreeMap<MailboxId, MailboxRow>, Failure> {
-    let mut all = BTreeMap::new();
+    let mut mailboxes = BTreeMap::new();
     for (_, bytes) in rows.rows(&key::mailboxes(account), MAILBOXES_MAX)? {
         let row: MailboxRow = codec::decode("mailbox row", &bytes)?;
-        all.insert(row.id, row);
+        mailboxes.insert(row.id, row);
     }
-    Ok(all)
+    Ok(mailboxes)
 }
 
 /// The full names of all mailboxes. A mailbox whose chain of parents is broken is omitted.
-pub(crate) fn full_names(all: &BTreeMap<MailboxId, MailboxRow>) -> BTreeMap<MailboxId, String> {
+pub(crate) fn full_names(mailboxes: &BTreeMap<MailboxId, MailboxRow>) -> BTreeMap<MailboxId, String> {
     let mut names = BTreeMap::new();
-    for (id, row) in all {
+    for (id, row) in mailboxes {
         let mut leaves = vec![row.leaf.as_str()];
-        let mut at = row.parent;
-        while at != TOP && leaves.len() <= mail_model::DEPTH_MAX {
-            let Some(row) = all.get(&at) else { break };
+        let mut ancestor = row.parent;
+        while ancestor != TOP && leaves.len() <= mail_model::DEPTH_MAX {
+            let Some(row) = mailboxes.get(&ancestor) else { break };
             leaves.push(&row.leaf);
-            at = row.parent;
+            ancestor = row.parent;
         }
-        if at == TOP {
+        if ancestor == TOP {
             leaves.reverse();
             names.insert(*id, leaves.join(&SEPARATOR.to_string()));
         }

@@ -7,7 +7,7 @@ use mail_model::AccountId;
 
 use crate::id::{DeliveryId, DeliveryKey};
 use crate::key;
-use crate::limits::{EPISODE_MS, KNOWN_MAX, REDELIVERY_MS};
+use crate::limits::{DEDUP_HISTORY_MAX, DEDUP_WINDOW_MS, QUEUED_DEDUP_RETENTION_MS};
 use crate::record::{DeliveryRow, Due, Placement};
 use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::due_row;
@@ -23,8 +23,8 @@ pub(crate) struct Attempt {
 
 /// One command's working copy of a delivery row.
 pub(crate) struct DeliveryDedup {
-    name: (AccountId, DeliveryKey),
-    stored: Option<DeliveryRow>,
+    row_key: (AccountId, DeliveryKey),
+    stored_row: Option<DeliveryRow>,
     row: DeliveryRow,
 }
 
@@ -33,7 +33,11 @@ impl DeliveryDedup {
         let stored: Option<DeliveryRow> = rows.row("delivery row", &key::delivery(account, key))?;
         let row = stored.clone().unwrap_or_default();
         let name = (account, key);
-        Ok(Self { name, stored, row })
+        Ok(Self {
+            row_key: name,
+            stored_row: stored,
+            row,
+        })
     }
 
     /// Start of the earliest acknowledged attempt that covers `attempt`, taken from `attempt` itself or from the acknowledgements
@@ -43,7 +47,7 @@ impl DeliveryDedup {
             .row
             .acknowledged_attempts
             .iter()
-            .find(|heard| attempt.received_ms <= **heard);
+            .find(|ack_ms| attempt.received_ms <= **ack_ms);
         closed.copied().into_iter().chain(attempt.acknowledged_ms).min()
     }
 
@@ -54,31 +58,31 @@ impl DeliveryDedup {
             // This may be a retry, which must get the result of the first delivery.
             None => row.is_open,
             // An attempt after the acknowledged one is a new message. An earlier, unacknowledged attempt is the same message.
-            Some(heard) => {
-                let overlaps = |(first, last): &(u64, u64)| *first <= heard && attempt.received_ms <= *last;
-                row.acknowledged_spans.iter().any(overlaps) || self.is_open_up_to(heard)
+            Some(ack_ms) => {
+                let overlaps = |(first, last): &(u64, u64)| *first <= ack_ms && attempt.received_ms <= *last;
+                row.acknowledged_spans.iter().any(overlaps) || self.is_open_up_to(ack_ms)
             }
         };
-        row.placed.filter(|_| is_duplicate)
+        row.placement.filter(|_| is_duplicate)
     }
 
     fn is_open_up_to(&self, acknowledged_ms: u64) -> bool {
         self.row.is_open
             && self
                 .row
-                .placed
+                .placement
                 .is_some_and(|placed| placed.received_ms <= acknowledged_ms)
     }
 
     /// Records a duplicate attempt. Extends the window, because more retries may follow.
     pub(crate) fn record_duplicate(&mut self, now_ms: u64, attempt: Attempt) {
         if self.row.is_open {
-            self.row.due_ms = self.row.due_ms.max(now_ms.saturating_add(REDELIVERY_MS));
+            self.row.due_ms = self.row.due_ms.max(now_ms.saturating_add(DEDUP_WINDOW_MS));
         }
-        if let Some(heard) = self.acknowledged_ms(attempt)
-            && self.is_open_up_to(heard)
+        if let Some(ack_ms) = self.acknowledged_ms(attempt)
+            && self.is_open_up_to(ack_ms)
         {
-            self.close(now_ms, heard);
+            self.close(now_ms, ack_ms);
         }
     }
 
@@ -86,73 +90,73 @@ impl DeliveryDedup {
     pub(crate) fn record_stored(&mut self, now_ms: u64, attempt: Attempt, placed: Placement) {
         match self.acknowledged_ms(attempt) {
             None => {
-                self.row.placed = Some(placed);
+                self.row.placement = Some(placed);
                 self.row.is_open = true;
-                self.row.due_ms = now_ms.saturating_add(REDELIVERY_MS);
+                self.row.due_ms = now_ms.saturating_add(DEDUP_WINDOW_MS);
             }
-            Some(heard) => {
+            Some(ack_ms) => {
                 // A later message whose reply the client may have missed stays open.
                 if !self.row.is_open {
-                    self.row.placed = Some(placed);
+                    self.row.placement = Some(placed);
                 }
-                self.record_acknowledged_span(now_ms, placed.received_ms, heard);
+                self.record_acknowledged_span(now_ms, placed.received_ms, ack_ms);
             }
         }
     }
 
     /// Closes a delivery whose reply the client received, and of which no queue holds an attempt.
     pub(crate) fn close_unqueued(&mut self, delivery: DeliveryId) {
-        if self.row.placed.is_some_and(|placed| placed.delivery == delivery) {
+        if self.row.placement.is_some_and(|placed| placed.delivery == delivery) {
             self.row.is_open = false;
         }
     }
 
     /// Closes all attempts that began up to `acknowledged_ms`. A queue may still hold more such attempts.
     pub(crate) fn close(&mut self, now_ms: u64, acknowledged_ms: u64) {
-        if let Some(placed) = self.row.placed
+        if let Some(placed) = self.row.placement
             && self.is_open_up_to(acknowledged_ms)
         {
             self.row.is_open = false;
             self.record_acknowledged_span(now_ms, placed.received_ms, acknowledged_ms);
         }
-        let heard = &mut self.row.acknowledged_attempts;
-        if let Err(at) = heard.binary_search(&acknowledged_ms) {
-            heard.insert(at, acknowledged_ms);
-            let too_many = heard.len().saturating_sub(KNOWN_MAX);
-            heard.drain(..too_many);
+        let attempts = &mut self.row.acknowledged_attempts;
+        if let Err(at) = attempts.binary_search(&acknowledged_ms) {
+            attempts.insert(at, acknowledged_ms);
+            let excess = attempts.len().saturating_sub(DEDUP_HISTORY_MAX);
+            attempts.drain(..excess);
         }
-        self.row.keep_until_ms = now_ms.saturating_add(EPISODE_MS);
+        self.row.keep_until_ms = now_ms.saturating_add(QUEUED_DEDUP_RETENTION_MS);
     }
 
     fn record_acknowledged_span(&mut self, now_ms: u64, first_ms: u64, last_ms: u64) {
-        let known = &mut self.row.acknowledged_spans;
-        known.push((first_ms, last_ms));
-        let too_many = known.len().saturating_sub(KNOWN_MAX);
-        known.drain(..too_many);
-        self.row.keep_until_ms = now_ms.saturating_add(EPISODE_MS);
+        let spans = &mut self.row.acknowledged_spans;
+        spans.push((first_ms, last_ms));
+        let excess = spans.len().saturating_sub(DEDUP_HISTORY_MAX);
+        spans.drain(..excess);
+        self.row.keep_until_ms = now_ms.saturating_add(QUEUED_DEDUP_RETENTION_MS);
     }
 
     /// Writes the changes. Removes a row that is no longer needed.
-    pub(crate) fn write(mut self, work: &mut WriteBuffer<'_, '_>) {
-        let (account, key) = self.name;
+    pub(crate) fn write(mut self, buffer: &mut WriteBuffer<'_, '_>) {
+        let (account, key) = self.row_key;
         let due = Due::Delivery(account, key);
-        let is_retained = self.row.keep_until_ms > work.now_ms();
+        let is_retained = self.row.keep_until_ms > buffer.now_ms();
         if is_retained {
             self.row.due_ms = self.row.due_ms.max(self.row.keep_until_ms);
         }
         let row = Some(self.row).filter(|row| row.is_open || is_retained);
-        if row == self.stored {
+        if row == self.stored_row {
             return;
         }
-        if let Some(stored) = self.stored {
-            work.delete(due_row(stored.due_ms, &due));
+        if let Some(stored) = self.stored_row {
+            buffer.delete(due_row(stored.due_ms, &due));
         }
         match row {
             Some(row) => {
-                work.put(key::delivery(account, key), &row);
-                work.put_bytes(due_row(row.due_ms, &due), Vec::new());
+                buffer.put(key::delivery(account, key), &row);
+                buffer.put_bytes(due_row(row.due_ms, &due), Vec::new());
             }
-            None => work.delete(key::delivery(account, key)),
+            None => buffer.delete(key::delivery(account, key)),
         }
     }
 }
@@ -174,8 +178,8 @@ mod tests {
 
     fn empty() -> DeliveryDedup {
         DeliveryDedup {
-            name: (AccountId(1), DeliveryKey([0; 16])),
-            stored: None,
+            row_key: (AccountId(1), DeliveryKey([0; 16])),
+            stored_row: None,
             row: DeliveryRow::default(),
         }
     }
@@ -244,6 +248,6 @@ mod tests {
         assert!(row.attempt(at(9, DIRECT)));
         assert!(row.attempt(at(1, Some(1))), "heard before the other one began");
         assert!(!row.attempt(at(10, DIRECT)), "the open one, again");
-        assert_eq!(row.row.placed.unwrap().received_ms, 9);
+        assert_eq!(row.row.placement.unwrap().received_ms, 9);
     }
 }

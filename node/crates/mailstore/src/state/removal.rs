@@ -16,29 +16,29 @@ pub(crate) fn due_row(due_ms: u64, due: &Due) -> Vec<u8> {
 /// Removes up to `rows_max` rows of an erased account, starting after the key `cursor`. Freed body pieces count as rows. Returns
 /// the last key removed, or `None` when no rows are left.
 pub(crate) fn erase_batch(
-    work: &mut WriteBuffer<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     account: AccountId,
-    mut reached: Vec<u8>,
-    most: usize,
+    mut cursor: Vec<u8>,
+    rows_max: usize,
 ) -> Result<Option<Vec<u8>>, Failure> {
-    let mut left = most;
-    for mut range in key::all_of(account) {
+    let mut row_budget = rows_max;
+    for mut range in key::account_ranges(account) {
         // A scan from the start would have to skip all rows removed before.
-        range.from = range.from.max(reached.clone());
-        for (key, row) in work.rows(&range, left)? {
+        range.from = range.from.max(cursor.clone());
+        for (key, row) in buffer.rows(&range, row_budget)? {
             let pieces = match body_of(&key, &row)? {
-                Some(body) => release(work, body)?,
+                Some(body) => release(buffer, body)?,
                 None => 0,
             };
             if let Some(modseq) = key::deletion_of(&key) {
                 let deletion: DeletionRow = codec::decode("deletion row", &row)?;
-                work.delete(key::deletion_age(deletion.deleted_ms, account, modseq));
+                buffer.delete(key::deletion_age(deletion.deleted_ms, account, modseq));
             }
-            work.delete(key.clone());
-            reached = key;
-            left = left.saturating_sub(1 + pieces);
-            if left == 0 {
-                return Ok(Some(reached));
+            buffer.delete(key.clone());
+            cursor = key;
+            row_budget = row_budget.saturating_sub(1 + pieces);
+            if row_budget == 0 {
+                return Ok(Some(cursor));
             }
         }
     }

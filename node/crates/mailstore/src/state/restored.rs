@@ -41,7 +41,7 @@ impl AccountTxn<'_, '_, '_> {
     }
 
     /// Applies `change` to the total of the restored mailboxes, if `id` is a restored mailbox.
-    pub(crate) fn count_restored(
+    pub(crate) fn update_restored_total(
         &mut self,
         id: MailboxId,
         change: impl FnOnce(Amount) -> Amount,
@@ -56,25 +56,28 @@ impl AccountTxn<'_, '_, '_> {
 }
 
 /// Sums the restored mailboxes of an account.
-pub(crate) fn restored_sum(all: &BTreeMap<MailboxId, MailboxRow>) -> Amount {
+pub(crate) fn restored_sum(mailboxes: &BTreeMap<MailboxId, MailboxRow>) -> Amount {
     let is_restored = |row: &&MailboxRow| {
-        let upwards = std::iter::successors(Some(*row), |row| all.get(&row.parent));
-        upwards.take(DEPTH_MAX).any(|row| row.restored.is_some())
+        let ancestors = std::iter::successors(Some(*row), |row| mailboxes.get(&row.parent));
+        ancestors.take(DEPTH_MAX).any(|row| row.restored.is_some())
     };
-    all.values().filter(is_restored).fold(Amount::default(), |sum, row| {
-        sum.plus(Amount {
-            messages: row.messages.into(),
-            bytes: row.bytes,
+    mailboxes
+        .values()
+        .filter(is_restored)
+        .fold(Amount::default(), |sum, row| {
+            sum.plus(Amount {
+                messages: row.messages.into(),
+                bytes: row.bytes,
+            })
         })
-    })
 }
 
 /// Recomputes the restored total after mailboxes have left the restored tree.
-pub(crate) fn recount_restored(work: &mut WriteBuffer<'_, '_>, account: AccountId) -> Result<(), Failure> {
-    let mut row = account_row(work, account)?;
+pub(crate) fn recount_restored(buffer: &mut WriteBuffer<'_, '_>, account: AccountId) -> Result<(), Failure> {
+    let mut row = account_row(buffer, account)?;
     if let Some(restores) = &mut row.restores {
-        restores.total = restored_sum(&all_mailboxes(work, account)?);
-        work.put(key::account(account), &row);
+        restores.total = restored_sum(&all_mailboxes(buffer, account)?);
+        buffer.put(key::account(account), &row);
     }
     Ok(())
 }

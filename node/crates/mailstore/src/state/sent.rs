@@ -12,7 +12,7 @@
 
 use mail_model::{AccountId, Level, MailboxId, SpecialUse};
 
-use crate::limits::{SENT_ROOM_BYTES_MIN, SENT_ROOM_QUOTA_PART};
+use crate::limits::{SENT_ALLOWANCE_BYTES_MIN, SENT_ALLOWANCE_QUOTA_DIVISOR};
 use crate::record::{AccountRow, Amount};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
@@ -27,12 +27,12 @@ pub(crate) fn sent_allowance(
     row: &AccountRow,
     to: MailboxId,
 ) -> Result<u64, Failure> {
-    let whole = (row.quota_bytes.unwrap_or(0) / SENT_ROOM_QUOTA_PART).max(SENT_ROOM_BYTES_MIN);
-    let all = all_mailboxes(rows, account)?;
-    Ok(if is_used_for(&all, to, SpecialUse::Sent) {
-        whole
-    } else if is_used_for(&all, to, SpecialUse::Drafts) {
-        whole / 2
+    let full_allowance = (row.quota_bytes.unwrap_or(0) / SENT_ALLOWANCE_QUOTA_DIVISOR).max(SENT_ALLOWANCE_BYTES_MIN);
+    let mailboxes = all_mailboxes(rows, account)?;
+    Ok(if is_used_for(&mailboxes, to, SpecialUse::Sent) {
+        full_allowance
+    } else if is_used_for(&mailboxes, to, SpecialUse::Drafts) {
+        full_allowance / 2
     } else {
         0
     })
@@ -43,9 +43,9 @@ impl AccountTxn<'_, '_, '_> {
     pub(crate) fn charge_append(&mut self, to: MailboxId, bytes: u64) -> Result<(), Failure> {
         self.row.sent_over_quota = match self.rejection_reason(to, Amount::default())? {
             None => None,
-            Some(Rejection::OverQuota) if self.work.level() >= Level::BOUNDED_DELETION_RECORDS => {
+            Some(Rejection::OverQuota) if self.buffer.level() >= Level::BOUNDED_DELETION_RECORDS => {
                 let in_mailbox = u64::from(self.mailbox(to)?.messages);
-                check_counts(self.work.level(), self.row.messages + 1, in_mailbox + 1)?;
+                check_counts(self.buffer.level(), self.row.messages + 1, in_mailbox + 1)?;
                 Some(
                     self.row
                         .sent_over_quota
@@ -60,8 +60,8 @@ impl AccountTxn<'_, '_, '_> {
 
     /// Checks, after the last message of an APPEND, that the over-quota amount is within the allowance.
     pub(crate) fn check_sent_allowance(&self, to: MailboxId) -> Result<(), Failure> {
-        if let Some(owed) = self.row.sent_over_quota
-            && owed.charged_bytes(self.work.level()) > sent_allowance(self.work, self.account, &self.row, to)?
+        if let Some(over_quota) = self.row.sent_over_quota
+            && over_quota.charged_bytes(self.buffer.level()) > sent_allowance(self.buffer, self.account, &self.row, to)?
         {
             return Err(Rejection::OverQuota.into());
         }

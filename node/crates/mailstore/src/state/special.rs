@@ -30,14 +30,20 @@ enum Claim {
 }
 
 /// Maps each assigned special use to its mailbox.
-pub(crate) fn holders(all: &Mailboxes) -> BTreeMap<SpecialUse, MailboxId> {
-    let mut claims: Vec<_> = all.values().filter(|row| !row.no_select).flat_map(claims).collect();
+pub(crate) fn special_use_holders(mailboxes: &Mailboxes) -> BTreeMap<SpecialUse, MailboxId> {
+    let mut claims: Vec<_> = mailboxes
+        .values()
+        .filter(|row| !row.no_select)
+        .flat_map(claims)
+        .collect();
     // Trash is assigned first, since the other uses depend on it.
     claims.sort_unstable_by_key(|&(special, claim, id)| (special != SpecialUse::Trash, claim, id));
     let mut holders = BTreeMap::new();
     for (special, claim, id) in claims {
         let trash = holders.get(&SpecialUse::Trash).copied();
-        let is_below_trash = self_and_ancestors(all, id).skip(1).any(|row| is_trash(row, trash));
+        let is_below_trash = self_and_ancestors(mailboxes, id)
+            .skip(1)
+            .any(|row| is_trash(row, trash));
         if !is_below_trash && (claim == Claim::Chosen || Some(id) != trash) {
             holders.entry(special).or_insert(id);
         }
@@ -50,27 +56,28 @@ pub(crate) fn uses_of(rows: &impl Rows, account: AccountId, row: &MailboxRow) ->
     if claims(row).next().is_none() {
         return Ok(Vec::new());
     }
-    let mut held = holders(&all_mailboxes(rows, account)?);
-    held.retain(|_, holder| *holder == row.id);
-    Ok(held.into_keys().collect())
+    let mut holders_by_use = special_use_holders(&all_mailboxes(rows, account)?);
+    holders_by_use.retain(|_, holder| *holder == row.id);
+    Ok(holders_by_use.into_keys().collect())
 }
 
 /// Whether mail in this mailbox counts as deleted: it is Trash, or below it.
-pub(crate) fn is_in_trash(all: &Mailboxes, id: MailboxId) -> bool {
-    let trash = holders(all).get(&SpecialUse::Trash).copied();
-    self_and_ancestors(all, id).any(|row| is_trash(row, trash))
+pub(crate) fn is_in_trash(mailboxes: &Mailboxes, id: MailboxId) -> bool {
+    let trash = special_use_holders(mailboxes).get(&SpecialUse::Trash).copied();
+    self_and_ancestors(mailboxes, id).any(|row| is_trash(row, trash))
 }
 
 /// Whether a mailbox has a use, or a well-known name for that use. A client that ignores `\Sent` saves into a mailbox such as
 /// `Sent Items`.
-pub(super) fn is_used_for(all: &Mailboxes, id: MailboxId, special: SpecialUse) -> bool {
-    let named = all.get(&id).and_then(by_name);
-    named.is_some_and(|(named, _)| named == special) || holders(all).get(&special) == Some(&id)
+pub(super) fn is_used_for(mailboxes: &Mailboxes, id: MailboxId, special: SpecialUse) -> bool {
+    let use_by_name = mailboxes.get(&id).and_then(claim_by_name);
+    use_by_name.is_some_and(|(use_by_name, _)| use_by_name == special)
+        || special_use_holders(mailboxes).get(&special) == Some(&id)
 }
 
 /// Also matches by name, because a client that ignores `\Trash` moves deleted mail to a mailbox such as `Deleted Items`.
 fn is_trash(row: &MailboxRow, holder: Option<MailboxId>) -> bool {
-    Some(row.id) == holder || matches!(by_name(row), Some((SpecialUse::Trash, _)))
+    Some(row.id) == holder || matches!(claim_by_name(row), Some((SpecialUse::Trash, _)))
 }
 
 fn claims(row: &MailboxRow) -> impl Iterator<Item = (SpecialUse, Claim, MailboxId)> {
@@ -80,17 +87,17 @@ fn claims(row: &MailboxRow) -> impl Iterator<Item = (SpecialUse, Claim, MailboxI
         .flatten()
         .map(|special| (*special, Claim::Chosen));
     let inherited = row.special_use.map(|special| (special, Claim::Inherited));
-    let all = chosen.chain(by_name(row).or(inherited));
-    all.map(|(special, claim)| (special, claim, row.id))
+    let all_claims = chosen.chain(claim_by_name(row).or(inherited));
+    all_claims.map(|(special, claim)| (special, claim, row.id))
 }
 
-fn by_name(row: &MailboxRow) -> Option<(SpecialUse, Claim)> {
+fn claim_by_name(row: &MailboxRow) -> Option<(SpecialUse, Claim)> {
     match row.parent {
         TOP => use_of(&row.leaf).map(|special| {
-            let is_own = row.leaf == special.mailbox();
+            let is_default_name = row.leaf == special.mailbox();
             (
                 special,
-                if is_own {
+                if is_default_name {
                     Claim::DefaultName
                 } else {
                     Claim::WellKnownName
@@ -103,6 +110,6 @@ fn by_name(row: &MailboxRow) -> Option<(SpecialUse, Claim)> {
 }
 
 /// Iterates over a mailbox and its ancestors.
-fn self_and_ancestors(all: &Mailboxes, id: MailboxId) -> impl Iterator<Item = &MailboxRow> {
-    std::iter::successors(all.get(&id), |row| all.get(&row.parent)).take(DEPTH_MAX)
+fn self_and_ancestors(mailboxes: &Mailboxes, id: MailboxId) -> impl Iterator<Item = &MailboxRow> {
+    std::iter::successors(mailboxes.get(&id), |row| mailboxes.get(&row.parent)).take(DEPTH_MAX)
 }

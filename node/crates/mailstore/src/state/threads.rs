@@ -21,41 +21,41 @@ use crate::rows::{Failure, Rows, WriteBuffer};
 /// Returns the thread of a message. `keys` holds the message's key, then the keys that it refers to, nearest first. `new_thread`
 /// generates a random thread id.
 pub(crate) fn thread_of(
-    work: &mut WriteBuffer<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     keys: &[ThreadKey],
-    new: impl FnOnce() -> ThreadId,
+    new_thread: impl FnOnce() -> ThreadId,
 ) -> Result<ThreadId, Failure> {
     if keys.len() > THREAD_KEYS_MAX {
         return Err(Rejection::Limit(LimitKind::Size).into());
     }
-    if work.level() < Level::BOUNDED_DELETION_RECORDS {
-        return legacy_thread_of(work, account, keys, new());
+    if buffer.level() < Level::BOUNDED_DELETION_RECORDS {
+        return legacy_thread_of(buffer, account, keys, new_thread());
     }
-    let begun_by = |first: ThreadKey| IdSeed(first.0).thread(account, 0);
+    let thread_started_by = |first: ThreadKey| IdSeed(first.0).thread(account, 0);
     match *keys {
-        [] => Ok(new()),
-        [own] => Ok(begun_by(own)),
-        [own, .., oldest] => {
-            let known = match nearest_reply(work, account, &keys[1..])? {
-                None => work.row("thread row", &key::thread(account, oldest))?,
+        [] => Ok(new_thread()),
+        [own_key] => Ok(thread_started_by(own_key)),
+        [own_key, .., oldest] => {
+            let existing_thread = match nearest_reply(buffer, account, &keys[1..])? {
+                None => buffer.row("thread row", &key::thread(account, oldest))?,
                 found => found,
             };
-            let thread = known.unwrap_or_else(|| begun_by(oldest));
-            work.put(slot(account, own), &ReplyRow { key: own, thread });
+            let thread = existing_thread.unwrap_or_else(|| thread_started_by(oldest));
+            buffer.put(reply_slot_key(account, own_key), &ReplyRow { key: own_key, thread });
             Ok(thread)
         }
     }
 }
 
-fn slot(account: AccountId, key: ThreadKey) -> Vec<u8> {
+fn reply_slot_key(account: AccountId, key: ThreadKey) -> Vec<u8> {
     let [.., a, b, c, d] = key.0;
     key::reply(account, u32::from_be_bytes([a, b, c, d]) % REPLY_SLOTS)
 }
 
 fn nearest_reply(rows: &impl Rows, account: AccountId, keys: &[ThreadKey]) -> Result<Option<ThreadId>, Failure> {
     for key in keys {
-        let row: Option<ReplyRow> = rows.row("reply row", &slot(account, *key))?;
+        let row: Option<ReplyRow> = rows.row("reply row", &reply_slot_key(account, *key))?;
         if let Some(row) = row.filter(|row| row.key == *key) {
             return Ok(Some(row.thread));
         }
@@ -65,21 +65,21 @@ fn nearest_reply(rows: &impl Rows, account: AccountId, keys: &[ThreadKey]) -> Re
 
 /// Below level 4 a message joins the thread of its first known key. These rows stay until the account is erased.
 fn legacy_thread_of(
-    work: &mut WriteBuffer<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     keys: &[ThreadKey],
-    new: ThreadId,
+    new_thread: ThreadId,
 ) -> Result<ThreadId, Failure> {
-    let mut unknown = Vec::new();
-    let mut found = None;
+    let mut missing_keys = Vec::new();
+    let mut existing_thread = None;
     for thread_key in keys {
         let key = key::thread(account, *thread_key);
-        match work.row::<ThreadId>("thread row", &key)? {
-            Some(thread) => found = found.or(Some(thread)),
-            None => unknown.push(key),
+        match buffer.row::<ThreadId>("thread row", &key)? {
+            Some(thread) => existing_thread = existing_thread.or(Some(thread)),
+            None => missing_keys.push(key),
         }
     }
-    let thread = found.unwrap_or(new);
-    unknown.into_iter().for_each(|key| work.put(key, &thread));
+    let thread = existing_thread.unwrap_or(new_thread);
+    missing_keys.into_iter().for_each(|key| buffer.put(key, &thread));
     Ok(thread)
 }

@@ -9,8 +9,8 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
 
 /// The UIDL of a message that has no imported UIDL.
-pub(crate) fn default_uidl(of: UidValidity, uid: Uid) -> String {
-    format!("{:x}.{:08x}", of.get(), uid.get())
+pub(crate) fn default_uidl(uid_validity: UidValidity, uid: Uid) -> String {
+    format!("{:x}.{:08x}", uid_validity.get(), uid.get())
 }
 
 /// Checks that `uidl` may be given to a new message of the mailbox.
@@ -20,10 +20,10 @@ pub(crate) fn check_imported_uidl(
     (mailbox, uid_validity): (MailboxId, UidValidity),
     uidl: &str,
 ) -> Result<(), Failure> {
-    let legal = (1..=UIDL_BYTES_MAX).contains(&uidl.len()) && uidl.bytes().all(|byte| byte.is_ascii_graphic());
+    let is_valid = (1..=UIDL_BYTES_MAX).contains(&uidl.len()) && uidl.bytes().all(|byte| byte.is_ascii_graphic());
     // A UIDL of this form could be the default UIDL of another message, now or later.
-    let like_default = uidl.starts_with(&format!("{:x}.", uid_validity.get()));
-    if !legal || like_default || rows.bytes(&key::uidl(account, mailbox, uidl))?.is_some() {
+    let has_default_form = uidl.starts_with(&format!("{:x}.", uid_validity.get()));
+    if !is_valid || has_default_form || rows.bytes(&key::uidl(account, mailbox, uidl))?.is_some() {
         return Err(Rejection::BadUidl.into());
     }
     Ok(())

@@ -4,9 +4,9 @@
 
 use crate::command::RecipientSelection;
 use crate::key;
-use crate::record::{Amount, OutboundRowId, Undeliverable, UndeliverableTo};
+use crate::record::{Amount, OutboundRowId, Undeliverable, UndeliverableRecipient};
 use crate::rows::{Failure, Rows, WriteBuffer};
-use crate::state::{outbound_message, outbound_row, reference, release};
+use crate::state::{add_body_reference, outbound_message, outbound_row, release};
 
 pub(crate) fn undeliverable_total(rows: &impl Rows) -> Result<Amount, Failure> {
     Ok(rows
@@ -19,14 +19,14 @@ pub(crate) fn undeliverable_of(
     rows: &impl Rows,
     failed: &RecipientSelection,
 ) -> Result<Option<Undeliverable>, Failure> {
-    let Some(row) = outbound_row(rows, failed.name)? else {
+    let Some(row) = outbound_row(rows, failed.id)? else {
         return Ok(None);
     };
-    let lost = (0..)
+    let lost_recipients = (0..)
         .zip(row.recipients)
-        .filter(|(place, to)| failed.indexes.contains(place) && to.would_be_lost());
-    let recipients = Vec::from_iter(lost.map(|(place, to)| UndeliverableTo {
-        index: place,
+        .filter(|(position, to)| failed.indexes.contains(position) && to.would_be_lost());
+    let recipients = Vec::from_iter(lost_recipients.map(|(position, to)| UndeliverableRecipient {
+        index: position,
         mailbox: to.mailbox,
         original: to.dsn.original,
         account: to.forwarded.and_then(|forwarded| forwarded.account),
@@ -35,9 +35,9 @@ pub(crate) fn undeliverable_of(
     if recipients.is_empty() {
         return Ok(None);
     }
-    let message = outbound_message(rows, failed.name)?;
+    let message = outbound_message(rows, failed.id)?;
     Ok(Some(Undeliverable {
-        queued_as: failed.name,
+        queued_as: failed.id,
         envelope: message.envelope,
         body: message.body,
         bytes: message.bytes,
@@ -49,44 +49,52 @@ pub(crate) fn undeliverable_of(
 }
 
 /// Stores a message as undeliverable.
-pub(crate) fn retain_undeliverable(work: &mut WriteBuffer<'_, '_>, mut message: Undeliverable) -> Result<(), Failure> {
+pub(crate) fn retain_undeliverable(
+    buffer: &mut WriteBuffer<'_, '_>,
+    mut message: Undeliverable,
+) -> Result<(), Failure> {
     let key = key::undeliverable(OutboundRowId {
-        queued_ms: work.now_ms(),
+        queued_ms: buffer.now_ms(),
         ..message.queued_as
     });
     // Other recipients of the same row may have been stored in the same millisecond.
-    if let Some(before) = work.row::<Undeliverable>("undeliverable message", &key)? {
-        let is_new = |to: &UndeliverableTo| before.recipients.iter().all(|known| known.index != to.index);
+    if let Some(existing) = buffer.row::<Undeliverable>("undeliverable message", &key)? {
+        let is_new = |to: &UndeliverableRecipient| {
+            existing
+                .recipients
+                .iter()
+                .all(|stored_recipient| stored_recipient.index != to.index)
+        };
         message.recipients.retain(is_new);
-        message.recipients.extend(before.recipients);
+        message.recipients.extend(existing.recipients);
     } else {
-        reference(work, message.body)?;
-        let total = undeliverable_total(work)?.plus(message.amount());
-        work.put(key::undeliverable_total(), &total);
+        add_body_reference(buffer, message.body)?;
+        let total = undeliverable_total(buffer)?.plus(message.amount());
+        buffer.put(key::undeliverable_total(), &total);
     }
-    work.put(key, &message);
+    buffer.put(key, &message);
     Ok(())
 }
 
 /// Removes the selected recipients, and the message when no recipient is left. Returns whether any recipient was removed.
 pub(crate) fn remove_undeliverable(
-    work: &mut WriteBuffer<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     selected: &RecipientSelection,
 ) -> Result<bool, Failure> {
-    let key = key::undeliverable(selected.name);
-    let Some(mut message) = work.row::<Undeliverable>("undeliverable message", &key)? else {
+    let key = key::undeliverable(selected.id);
+    let Some(mut message) = buffer.row::<Undeliverable>("undeliverable message", &key)? else {
         return Ok(false);
     };
-    let before = message.recipients.len();
+    let previous_count = message.recipients.len();
     message.recipients.retain(|to| !selected.indexes.contains(&to.index));
     if !message.recipients.is_empty() {
-        work.put(key, &message);
-        return Ok(message.recipients.len() < before);
+        buffer.put(key, &message);
+        return Ok(message.recipients.len() < previous_count);
     }
-    work.delete(key);
-    match undeliverable_total(work)?.minus(message.amount()) {
-        Amount { messages: 0, .. } => work.delete(key::undeliverable_total()),
-        total => work.put(key::undeliverable_total(), &total),
+    buffer.delete(key);
+    match undeliverable_total(buffer)?.minus(message.amount()) {
+        Amount { messages: 0, .. } => buffer.delete(key::undeliverable_total()),
+        total => buffer.put(key::undeliverable_total(), &total),
     }
-    release(work, message.body).map(|_| true)
+    release(buffer, message.body).map(|_| true)
 }

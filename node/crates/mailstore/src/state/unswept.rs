@@ -23,36 +23,36 @@ use crate::state::{DeletedMailFate, account_row, credit_retention, deletion_coun
 
 /// Removes the first batch of rows of a mailbox that this command has deleted, and leaves the remaining rows to sweeps.
 pub(crate) fn begin_mailbox_cleanup(
-    work: &mut WriteBuffer<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
-    held: Amount,
+    contents: Amount,
     fate: DeletedMailFate,
 ) -> Result<(), Failure> {
     let is_retained = fate == DeletedMailFate::Retained;
-    let Some(reached) = delete_batch(work, account, mailbox, &[], is_retained)? else {
+    let Some(cursor) = delete_batch(buffer, account, mailbox, &[], is_retained)? else {
         return Ok(());
     };
-    let due = due_row(work.now_ms(), &Due::DeletedMailbox(account, mailbox));
-    if work.level() < Level::BOUNDED_DELETION_RECORDS {
-        work.put_bytes(due, Vec::new());
+    let due = due_row(buffer.now_ms(), &Due::DeletedMailbox(account, mailbox));
+    if buffer.level() < Level::BOUNDED_DELETION_RECORDS {
+        buffer.put_bytes(due, Vec::new());
         return Ok(());
     }
-    if !is_within_unswept_limit(work, account)? {
+    if !is_within_unswept_limit(buffer, account)? {
         return Err(Rejection::Limit(LimitKind::Unswept).into());
     }
-    let mut remains = deletion_counters_row(work, account)?;
+    let mut counters = deletion_counters_row(buffer, account)?;
     // Even a mailbox without messages leaves the change rows of its tombstones, so there is a minimum charge.
-    let bytes = held
-        .charged_bytes(work.level())
+    let bytes = contents
+        .charged_bytes(buffer.level())
         .max(SWEEP_ROWS as u64 * CHARGED_BYTES_MIN);
-    remains.unswept_bytes = remains.unswept_bytes.saturating_add(bytes);
-    work.put(key::deletion_counters(account), &remains);
-    work.put(
+    counters.unswept_bytes = counters.unswept_bytes.saturating_add(bytes);
+    buffer.put(key::deletion_counters(account), &counters);
+    buffer.put(
         due,
         &UnsweptRow {
             bytes,
-            last_removed_key: reached,
+            last_removed_key: cursor,
             is_retained,
         },
     );
@@ -67,7 +67,7 @@ pub(crate) fn is_within_unswept_limit(rows: &impl Rows, account: AccountId) -> R
 /// Removes the next batch of rows of a deleted mailbox. `due` and `value` are the key and value of its due row. Returns whether
 /// all rows are now removed.
 pub(crate) fn sweep_mailbox(
-    work: &mut WriteBuffer<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
     due: Vec<u8>,
@@ -75,75 +75,80 @@ pub(crate) fn sweep_mailbox(
 ) -> Result<bool, Failure> {
     let UnsweptRow {
         bytes,
-        last_removed_key: reached,
+        last_removed_key: cursor,
         is_retained,
     } = match value {
         [] => UnsweptRow::default(),
         _ => codec::decode("unswept row", value)?,
     };
-    if let Some(reached) = delete_batch(work, account, mailbox, &reached, is_retained)? {
-        if work.level() >= Level::BOUNDED_DELETION_RECORDS {
-            work.put(
+    if let Some(cursor) = delete_batch(buffer, account, mailbox, &cursor, is_retained)? {
+        if buffer.level() >= Level::BOUNDED_DELETION_RECORDS {
+            buffer.put(
                 due,
                 &UnsweptRow {
                     bytes,
-                    last_removed_key: reached,
+                    last_removed_key: cursor,
                     is_retained,
                 },
             );
         }
         return Ok(false);
     }
-    work.delete(due);
+    buffer.delete(due);
     // Do not recreate the counters row for an erased account.
-    if let Some(mut remains) = work.row::<DeletionCountersRow>("deletion counters row", &key::deletion_counters(account))? {
-        remains.unswept_bytes = remains.unswept_bytes.saturating_sub(bytes);
-        work.put(key::deletion_counters(account), &remains);
+    if let Some(mut counters) =
+        buffer.row::<DeletionCountersRow>("deletion counters row", &key::deletion_counters(account))?
+    {
+        counters.unswept_bytes = counters.unswept_bytes.saturating_sub(bytes);
+        buffer.put(key::deletion_counters(account), &counters);
     }
     Ok(true)
 }
 
 /// Removes rows after the key `cursor`. Returns the last key removed, or `None` when no rows are left.
 fn delete_batch(
-    work: &mut WriteBuffer<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
-    reached: &[u8],
+    cursor: &[u8],
     is_retained: bool,
 ) -> Result<Option<Vec<u8>>, Failure> {
-    work.delete(key::keywords(account, mailbox));
+    buffer.delete(key::keywords(account, mailbox));
     // The rows that refer to bodies are removed first.
-    let (hots, colds) = (key::hots(account, mailbox, 0), key::colds(account, mailbox));
+    let (hot_range, cold_range) = (
+        key::hot_rows_from(account, mailbox, 0),
+        key::cold_rows(account, mailbox),
+    );
     let mut tables = vec![
-        hots.clone(),
+        hot_range.clone(),
         key::tombstones(account, mailbox),
-        colds.clone(),
+        cold_range.clone(),
         key::changes(account, mailbox, ModSeq(0), 0),
         key::uidls(account, mailbox),
     ];
-    tables.retain(|range| !is_retained || range.from != hots.from && range.from != colds.from);
-    let begun = tables.iter().position(|range| range.from.first() == reached.first());
-    if let Some(begun) = begun {
-        tables[begun].from = reached.to_vec();
+    tables.retain(|range| !is_retained || range.from != hot_range.from && range.from != cold_range.from);
+    let current_table = tables.iter().position(|range| range.from.first() == cursor.first());
+    if let Some(current_table) = current_table {
+        tables[current_table].from = cursor.to_vec();
     }
-    let mut left = SWEEP_ROWS;
-    for range in &tables[begun.unwrap_or(0)..] {
-        for (key, bytes) in work.rows(range, left)? {
+    let mut row_budget = SWEEP_ROWS;
+    for range in &tables[current_table.unwrap_or(0)..] {
+        for (key, bytes) in buffer.rows(range, row_budget)? {
             if key::is_hot(&key) {
-                release(work, HotRow::from_bytes(&bytes)?.body)?;
+                release(buffer, HotRow::from_bytes(&bytes)?.body)?;
             } else if key::is_tombstone(&key) {
                 let row: TombstoneRow = codec::decode("tombstone", &bytes)?;
                 let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a tombstone"))?;
-                remove_index_rows(work, account, mailbox, uid, &row);
+                remove_index_rows(buffer, account, mailbox, uid, &row);
                 if row.retained.is_some() {
-                    release(work, row.body)?;
-                    let bytes = remove_retained_row(work, key::retained(account, row.modseq, mailbox, uid))?;
-                    credit_retention(work, account, bytes)?;
+                    release(buffer, row.body)?;
+                    let bytes = remove_retained_row(buffer, key::retained(account, row.modseq, mailbox, uid))?;
+                    credit_retention(buffer, account, bytes)?;
                 }
             }
-            work.delete(key.clone());
-            left -= 1;
-            if left == 0 {
+            buffer.delete(key.clone());
+            row_budget -= 1;
+            if row_budget == 0 {
                 return Ok(Some(key));
             }
         }

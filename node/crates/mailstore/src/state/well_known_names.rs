@@ -48,7 +48,7 @@ const NAMES: [(SpecialUse, &str); 5] = [
     ),
 ];
 
-static USES: LazyLock<BTreeMap<&str, SpecialUse>> = LazyLock::new(|| {
+static USE_BY_NAME: LazyLock<BTreeMap<&str, SpecialUse>> = LazyLock::new(|| {
     let lists = NAMES.into_iter();
     lists
         .flat_map(|(special, names)| names.split(", ").map(move |name| (name, special)))
@@ -57,7 +57,7 @@ static USES: LazyLock<BTreeMap<&str, SpecialUse>> = LazyLock::new(|| {
 
 /// The special use that a name stands for, ignoring case.
 pub(crate) fn use_of(leaf: &str) -> Option<SpecialUse> {
-    USES.get(leaf.to_lowercase().as_str()).copied()
+    USE_BY_NAME.get(leaf.to_lowercase().as_str()).copied()
 }
 
 #[cfg(test)]

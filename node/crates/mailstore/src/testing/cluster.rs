@@ -10,10 +10,10 @@ use replication::piece::{self, PiecePosition};
 use replication::testing::{FaultyGroups, MemoryGroups};
 
 use super::{MailReplica, Replica};
-use crate::command::{AppendItem, AppendMessages, Enqueue, EnqueueFor};
+use crate::command::{AppendItem, AppendMessages, Enqueue, QueuedRecipient};
 use crate::front::{Account, Mailstore, Sweeper};
 use crate::id::{DeliveryId, IdSeed};
-use crate::limits::UPLOAD_IDLE_MS;
+use crate::limits::UPLOAD_IDLE_TIMEOUT_MS;
 use crate::machine::MailMachine;
 use crate::record::{BodyFacts, StructureRow};
 use crate::state::BodySource;
@@ -83,8 +83,8 @@ impl Cluster {
     /// # Panics
     /// If the duration overflows.
     pub fn advance_time(&self, group: GroupId, time: Duration) {
-        let passed = u64::try_from(time.as_millis()).expect("duration fits in u64 milliseconds");
-        self.replica(group, |replica| replica.now_ms += passed);
+        let elapsed_ms = u64::try_from(time.as_millis()).expect("duration fits in u64 milliseconds");
+        self.replica(group, |replica| replica.now_ms += elapsed_ms);
     }
 
     /// The timestamp of a group's next log entry, in milliseconds since 1970.
@@ -143,16 +143,16 @@ impl Cluster {
     /// If any other row is left.
     pub fn assert_erased(&self, group: GroupId, accounts: &[AccountId]) {
         let rows = self.replica(group, |replica| replica.rows()).into_iter();
-        let left: Vec<_> = rows.map(|(key, _)| key).collect();
-        let marks: Vec<_> = accounts.iter().map(|account| crate::key::erased(*account)).collect();
-        assert_eq!(left, marks);
+        let remaining_keys: Vec<_> = rows.map(|(key, _)| key).collect();
+        let marker_keys: Vec<_> = accounts.iter().map(|account| crate::key::erased(*account)).collect();
+        assert_eq!(remaining_keys, marker_keys);
     }
 
     /// Puts a small message for any recipient into the queue of a group.
     ///
     /// # Panics
     /// If the group rejects it.
-    pub fn enqueue(&self, source: GroupId, message: &[u8], sender: &str, to: EnqueueFor) {
+    pub fn enqueue(&self, source: GroupId, message: &[u8], sender: &str, to: QueuedRecipient) {
         let (body, record) = inline(message);
         let command = Enqueue {
             source: body,
@@ -182,7 +182,7 @@ impl Cluster {
     /// If an upload is left.
     pub async fn assert_uploads_expire(&self) {
         for group in self.groups.mail_groups() {
-            self.advance_time(group, Duration::from_millis(2 * UPLOAD_IDLE_MS));
+            self.advance_time(group, Duration::from_millis(2 * UPLOAD_IDLE_TIMEOUT_MS));
             self.sweep(group).await;
             assert_eq!(self.replica(group, |replica| replica.count_rows(0x0D)), 0);
         }

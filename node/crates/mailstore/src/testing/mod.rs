@@ -60,7 +60,7 @@ pub(crate) fn uids(numbers: &[u32]) -> Vec<Uid> {
     numbers.iter().map(|number| uid(*number)).collect()
 }
 
-pub(crate) fn span(first: u32, last: u32) -> Vec<Uid> {
+pub(crate) fn uid_range(first: u32, last: u32) -> Vec<Uid> {
     (first..=last).map(uid).collect()
 }
 
@@ -84,7 +84,7 @@ pub fn message(number: u64) -> Vec<u8> {
 
 /// Returns `len` incompressible bytes.
 #[must_use]
-pub fn noise(len: usize) -> Vec<u8> {
+pub fn incompressible_bytes(len: usize) -> Vec<u8> {
     let mut state = 1_u32;
     let next = |_| {
         state = state.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);

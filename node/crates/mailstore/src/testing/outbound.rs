@@ -3,7 +3,7 @@
 use mail_model::{Domain, Host, Mailbox, MessageDsn, NodeId, RecipientDsn, ReversePath};
 
 use super::{ANN, Cluster, DATE, ONE};
-use crate::command::{Enqueued, OutgoingTo};
+use crate::command::{Enqueued, RemoteRecipient};
 use crate::front::{Delivery, Outgoing};
 use crate::id::DeliveryId;
 use crate::record::{DsnTarget, Forwarded, LocalCopy, Originator, OutboundEnvelope};
@@ -28,7 +28,7 @@ pub fn mailbox(text: &str) -> Mailbox {
 #[must_use]
 pub fn outgoing(recipients: &[&str]) -> Outgoing {
     let ann = mailbox("ann@test.example");
-    let to = |text: &&str| OutgoingTo {
+    let to = |text: &&str| RemoteRecipient {
         mailbox: mailbox(text),
         dsn: RecipientDsn::default(),
         node: Some(N1),
@@ -86,7 +86,7 @@ impl Cluster {
     ///
     /// # Panics
     /// If the message is rejected.
-    pub async fn send_out(&self, message: &[u8], outgoing: Outgoing) -> Enqueued {
+    pub async fn submit_outgoing(&self, message: &[u8], outgoing: Outgoing) -> Enqueued {
         let body = self.body(&[outgoing.group], message).await;
         let delivered = self.mailstore().deliver(body, &self.submission(outgoing), &[]).await;
         delivered.open.close();

@@ -32,8 +32,8 @@ pub(crate) trait MailReplica {
 
 impl MailReplica for Replica {
     fn apply<C: GroupCommand>(&mut self, command: C, blob: Option<Bytes>) -> Result<C::Reply, Rejection> {
-        let any: AnyCommand = command.into();
-        let reply = self.apply_payload(codec::encode(&any).into(), blob).reply;
+        let any_command: AnyCommand = command.into();
+        let reply = self.apply_payload(codec::encode(&any_command).into(), blob).reply;
         match codec::decode("reply", &reply).expect("a reply") {
             Answer::Done(reply) => Ok(reply),
             Answer::Rejected(rejection) => Err(rejection),
@@ -41,15 +41,17 @@ impl MailReplica for Replica {
     }
 
     fn is_served_from_memory<Q: GroupQuery>(&self, query: Q) -> bool {
-        let any: AnyQuery = query.into();
+        let any_query: AnyQuery = query.into();
         let memory = self.store.memory_view().expect("nothing is being written");
-        MailMachine.query(&memory, self.level, &codec::encode(&any)).is_ok()
+        MailMachine
+            .query(&memory, self.level, &codec::encode(&any_query))
+            .is_ok()
     }
 
     fn run_query<Q: GroupQuery>(&self, query: Q) -> Result<Q::Reply, Rejection> {
-        let any: AnyQuery = query.into();
+        let any_query: AnyQuery = query.into();
         let reply = MailMachine
-            .query(&self.view(), self.level, &codec::encode(&any))
+            .query(&self.view(), self.level, &codec::encode(&any_query))
             .expect("readable");
         match codec::decode("reply", &reply).expect("a reply") {
             Answer::Done(reply) => Ok(reply),
@@ -58,43 +60,43 @@ impl MailReplica for Replica {
     }
 
     fn check(&self, accounts: &[AccountId]) {
-        let mut held: BTreeMap<u64, u32> = BTreeMap::new();
+        let mut expected_references: BTreeMap<u64, u32> = BTreeMap::new();
         for account in accounts {
             let report = self
                 .run_query(CheckAccount { account: *account })
                 .expect("the account exists");
             assert_eq!(report.findings, Vec::<String>::new(), "account {account}");
             for (body, count) in report.references {
-                *held.entry(body).or_default() += count;
+                *expected_references.entry(body).or_default() += count;
             }
         }
         for (_, value) in self.rows().iter().filter(|(key, _)| key.first() == Some(&0x14)) {
             let row: QueuedRow = codec::decode("queue row", value).expect("a queue row");
-            *held.entry(row.body.0).or_default() += 1;
+            *expected_references.entry(row.body.0).or_default() += 1;
         }
         for (_, value) in self.rows().iter().filter(|(key, _)| key.first() == Some(&0x1C)) {
             let message: OutboundMessage = codec::decode("outbound message", value).expect("an outbound message");
-            *held.entry(message.body.0).or_default() += 1;
+            *expected_references.entry(message.body.0).or_default() += 1;
             if let Some(bounced) = message.bounced {
-                *held.entry(bounced.body.0).or_default() += 1;
+                *expected_references.entry(bounced.body.0).or_default() += 1;
             }
         }
         for (_, value) in self.rows().iter().filter(|(key, _)| key.first() == Some(&0x2C)) {
             let message: Undeliverable =
                 codec::decode("undeliverable message", value).expect("an undeliverable message");
-            *held.entry(message.body.0).or_default() += 1;
+            *expected_references.entry(message.body.0).or_default() += 1;
         }
-        let mut stored: BTreeMap<u64, u32> = BTreeMap::new();
+        let mut stored_references: BTreeMap<u64, u32> = BTreeMap::new();
         let mut pieces = Vec::new();
         for (key, value) in self.rows().iter().filter(|(key, _)| key.first() == Some(&0x0A)) {
             let row: BodyRow = codec::decode("body row", value).expect("a body row");
-            stored.insert(crate::key::index_of(key).expect("an index").0, row.references);
+            stored_references.insert(crate::key::index_of(key).expect("an index").0, row.references);
             pieces.extend(row.pieces.iter().map(|piece| piece.blob));
         }
-        assert_eq!(stored, held, "references of bodies");
+        assert_eq!(stored_references, expected_references, "references of bodies");
         let report = self.run_query(CheckBodies {}).expect("the group exists");
         assert_eq!(report.findings, Vec::<String>::new(), "bodies");
-        assert_eq!(report.bodies, stored.len() as u64);
+        assert_eq!(report.bodies, stored_references.len() as u64);
         let live = self.live_blobs();
         assert!(
             pieces.iter().all(|piece| live.binary_search(piece).is_ok()),

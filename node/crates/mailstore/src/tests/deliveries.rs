@@ -5,11 +5,11 @@ use mail_model::{SystemFlags, Uid};
 use crate::front::{
     Accepted, DeliverRecipient, Delivery, DeliveryCloser, ErrorClass, Freshness, NewMessage, StoreError, StoredDelivery,
 };
-use crate::limits::{RECIPIENTS_PER_COMMAND, REDELIVERY_MS};
+use crate::limits::{DEDUP_WINDOW_MS, RECIPIENTS_PER_COMMAND};
 use crate::rejection::Rejection;
-use crate::testing::{ANN, BOB, Cluster, DATE, Fault, ONE, TWO, flags, message, name, noise, uid, uids};
+use crate::testing::{ANN, BOB, Cluster, DATE, Fault, ONE, TWO, flags, incompressible_bytes, message, name, uid, uids};
 
-pub(super) fn to(account: mail_model::AccountId, group: mail_model::GroupId) -> DeliverRecipient {
+pub(super) fn recipient_in_group(account: mail_model::AccountId, group: mail_model::GroupId) -> DeliverRecipient {
     let prefix = format!("Delivered-To: {account}\r\n").into_bytes();
     let path = format!("{account}@test.example");
     DeliverRecipient {
@@ -24,7 +24,7 @@ pub(super) fn to(account: mail_model::AccountId, group: mail_model::GroupId) -> 
 }
 
 /// A transaction that no client can retry.
-pub(super) fn once() -> Delivery {
+pub(super) fn one_shot_delivery() -> Delivery {
     Delivery {
         id: crate::DeliveryId::random(),
         date: DATE,
@@ -39,10 +39,10 @@ pub(super) fn once() -> Delivery {
 const CARL: &str = "carl@test.example";
 
 /// A transaction of a client that retries if it gets no reply.
-fn sent(sender: &str) -> Delivery {
+fn retryable_delivery(sender: &str) -> Delivery {
     Delivery {
         sender: Some(sender.to_owned()),
-        ..once()
+        ..one_shot_delivery()
     }
 }
 
@@ -58,9 +58,9 @@ async fn bytes_of(account: &crate::front::Account, mailbox: mail_model::MailboxI
     bytes
 }
 
-fn placed(answer: &Result<Accepted, StoreError>) -> StoredDelivery {
+fn expect_stored(answer: &Result<Accepted, StoreError>) -> StoredDelivery {
     match answer.as_ref().expect("delivered") {
-        Accepted::Placed(placed) => *placed,
+        Accepted::Stored(placed) => *placed,
         Accepted::Queued(queued) => panic!("{queued:?}"),
     }
 }
@@ -73,13 +73,20 @@ async fn m01_recipients_share_the_body_and_not_the_prefix() {
     let body = cluster.body(&[ONE], &message(1)).await;
     let answers = cluster
         .mailstore()
-        .deliver(body, &once(), &[to(ANN, ONE), to(BOB, ONE)])
+        .deliver(
+            body,
+            &one_shot_delivery(),
+            &[recipient_in_group(ANN, ONE), recipient_in_group(BOB, ONE)],
+        )
         .await
         .results;
-    let (of_ann, of_bob) = (placed(&answers[0]), placed(&answers[1]));
-    assert_ne!(of_ann.email, of_bob.email, "ids of accounts have nothing in common");
+    let (ann_delivery, bob_delivery) = (expect_stored(&answers[0]), expect_stored(&answers[1]));
+    assert_ne!(
+        ann_delivery.email, bob_delivery.email,
+        "ids of accounts have nothing in common"
+    );
     assert_eq!(cluster.replica(ONE, |replica| replica.live_blobs().len()), 1);
-    for (account, placed) in [(&ann, of_ann), (&bob, of_bob)] {
+    for (account, placed) in [(&ann, ann_delivery), (&bob, bob_delivery)] {
         let expected = [format!("Delivered-To: {}\r\n", account.id()).as_bytes(), &message(1)].concat();
         assert_eq!(bytes_of(account, placed.mailbox, placed.uid).await, expected);
         assert_eq!(
@@ -93,17 +100,17 @@ async fn m01_recipients_share_the_body_and_not_the_prefix() {
 #[tokio::test]
 async fn multi_piece_message_reads_back_in_any_range() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
-    let bytes = noise(600_000);
+    let bytes = incompressible_bytes(600_000);
     let body = cluster.body(&[ONE], &bytes).await;
     let answers = cluster
         .mailstore()
-        .deliver(body, &once(), &[to(ANN, ONE)])
+        .deliver(body, &one_shot_delivery(), &[recipient_in_group(ANN, ONE)])
         .await
         .results;
-    let placed = placed(&answers[0]);
+    let placed = expect_stored(&answers[0]);
     assert_eq!(cluster.replica(ONE, |replica| replica.live_blobs().len()), 3);
-    let whole = [b"Delivered-To: 11\r\n".as_slice(), &bytes].concat();
-    assert_eq!(bytes_of(&ann, placed.mailbox, placed.uid).await, whole);
+    let full_message = [b"Delivered-To: 11\r\n".as_slice(), &bytes].concat();
+    assert_eq!(bytes_of(&ann, placed.mailbox, placed.uid).await, full_message);
     let (details, _) = ann.details(placed.mailbox, &[placed.uid], true).await.unwrap();
     for (from, to) in [
         (0, 5),
@@ -118,13 +125,16 @@ async fn multi_piece_message_reads_back_in_any_range() {
         while let Some(bytes) = reader.next().await.unwrap() {
             part.extend_from_slice(&bytes);
         }
-        let end = usize::try_from(to).unwrap().min(whole.len());
-        assert_eq!(part, whole[usize::try_from(from).unwrap()..end]);
+        let end = usize::try_from(to).unwrap().min(full_message.len());
+        assert_eq!(part, full_message[usize::try_from(from).unwrap()..end]);
     }
     // A structure that was too large to store is parsed again, with the same result.
     let mut summary = details[0].summary.clone();
-    let kept = summary.structure.as_mut().map(|row| std::mem::take(&mut row.bytes));
-    assert_eq!(Some(ann.structure(&summary).await.unwrap().into_owned()), kept);
+    let stored_structure = summary.structure.as_mut().map(|row| std::mem::take(&mut row.bytes));
+    assert_eq!(
+        Some(ann.structure(&summary).await.unwrap().into_owned()),
+        stored_structure
+    );
     cluster.check(ONE, &[ANN]);
 }
 
@@ -132,17 +142,17 @@ async fn multi_piece_message_reads_back_in_any_range() {
 async fn mismatched_piece_is_never_served() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let body = cluster.body(&[ONE], &message(1)).await;
-    let placed = placed(
+    let placed = expect_stored(
         &cluster
             .mailstore()
-            .deliver(body, &once(), &[to(ANN, ONE)])
+            .deliver(body, &one_shot_delivery(), &[recipient_in_group(ANN, ONE)])
             .await
             .results[0],
     );
     let (details, _) = ann.details(placed.mailbox, &[placed.uid], false).await.unwrap();
-    let other = replication::piece::encode(&message(2), replication::piece::PiecePosition::Whole).unwrap();
+    let other_piece = replication::piece::encode(&message(2), replication::piece::PiecePosition::Whole).unwrap();
     let blob = details[0].body.pieces[0].blob;
-    cluster.replica(ONE, |replica| replica.blobs.insert(blob.0, other.record));
+    cluster.replica(ONE, |replica| replica.blobs.insert(blob.0, other_piece.record));
     let mut reader = ann.read(&details[0], 0..u64::MAX);
     assert!(reader.next().await.unwrap().is_some(), "the prefix");
     let error = reader.next().await.unwrap_err();
@@ -160,10 +170,23 @@ async fn m13_each_recipient_gets_its_own_result() {
     bob.ensure(None).await.unwrap();
     let missing = mail_model::AccountId(99);
     let body = cluster.body(&[ONE, TWO], &message(1)).await;
-    cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
-    let recipients = [to(ANN, ONE), to(BOB, TWO), to(missing, ONE), to(ANN, ONE)];
-    let answers = cluster.mailstore().deliver(body, &once(), &recipients).await.results;
-    assert_eq!(placed(&answers[0]), placed(&answers[3]), "one account, one message");
+    cluster.groups.queue_faults(TWO, [Some(Fault::NotDone)]);
+    let recipients = [
+        recipient_in_group(ANN, ONE),
+        recipient_in_group(BOB, TWO),
+        recipient_in_group(missing, ONE),
+        recipient_in_group(ANN, ONE),
+    ];
+    let answers = cluster
+        .mailstore()
+        .deliver(body, &one_shot_delivery(), &recipients)
+        .await
+        .results;
+    assert_eq!(
+        expect_stored(&answers[0]),
+        expect_stored(&answers[3]),
+        "one account, one message"
+    );
     assert_eq!(answers[1].as_ref().unwrap_err().class(), ErrorClass::Temporary);
     assert_eq!(
         answers[2].as_ref().unwrap_err().rejection(),
@@ -179,10 +202,10 @@ async fn m13_each_recipient_gets_its_own_result() {
 async fn lost_reply_is_reported_as_uncertain() {
     let (cluster, _) = Cluster::with_account(ANN).await;
     let body = cluster.body(&[ONE], &message(1)).await;
-    cluster.groups.plan(ONE, [Some(Fault::LostAnswer)]);
+    cluster.groups.queue_faults(ONE, [Some(Fault::LostAnswer)]);
     let answers = cluster
         .mailstore()
-        .deliver(body, &once(), &[to(ANN, ONE)])
+        .deliver(body, &one_shot_delivery(), &[recipient_in_group(ANN, ONE)])
         .await
         .results;
     assert_eq!(answers[0].as_ref().unwrap_err().class(), ErrorClass::Uncertain);
@@ -199,15 +222,15 @@ async fn m13_one_message_may_exceed_the_quota_and_the_next_is_rejected() {
         let body = cluster.body(&[ONE], &message(number)).await;
         let answers = cluster
             .mailstore()
-            .deliver(body, &once(), &[to(ANN, ONE)])
+            .deliver(body, &one_shot_delivery(), &[recipient_in_group(ANN, ONE)])
             .await
             .results;
         assert_eq!(answers[0].as_ref().err().and_then(StoreError::rejection), expected);
     }
-    let large = cluster.body(&[ONE], &noise(300_000)).await;
+    let large = cluster.body(&[ONE], &incompressible_bytes(300_000)).await;
     let answers = cluster
         .mailstore()
-        .deliver(large, &once(), &[to(ANN, ONE)])
+        .deliver(large, &one_shot_delivery(), &[recipient_in_group(ANN, ONE)])
         .await
         .results;
     assert_eq!(answers[0].as_ref().unwrap_err().rejection(), Some(Rejection::OverQuota));
@@ -228,8 +251,15 @@ async fn recipients_split_across_commands_share_one_body() {
         cluster.mailstore().account(*account, ONE).ensure(None).await.unwrap();
     }
     let body = cluster.body(&[ONE], &message(1)).await;
-    let recipients: Vec<_> = accounts.iter().map(|account| to(*account, ONE)).collect();
-    let answers = cluster.mailstore().deliver(body, &once(), &recipients).await.results;
+    let recipients: Vec<_> = accounts
+        .iter()
+        .map(|account| recipient_in_group(*account, ONE))
+        .collect();
+    let answers = cluster
+        .mailstore()
+        .deliver(body, &one_shot_delivery(), &recipients)
+        .await
+        .results;
     assert!(answers.iter().all(Result::is_ok));
     assert_eq!(cluster.replica(ONE, |replica| replica.live_blobs().len()), 1);
     cluster.check(ONE, &accounts);
@@ -239,7 +269,7 @@ async fn recipients_split_across_commands_share_one_body() {
 async fn append_is_atomic_and_returns_uids() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info;
-    let new = |body, keywords: &[&str]| NewMessage {
+    let new_message = |body, keywords: &[&str]| NewMessage {
         body,
         flags: flags(SystemFlags::SEEN, keywords),
         date: DATE,
@@ -247,22 +277,22 @@ async fn append_is_atomic_and_returns_uids() {
     };
     let mut appending = ann.begin_append(inbox.id);
     for number in 1..=2 {
-        let message = new(cluster.body(&[ONE], &message(number)).await, &["$work"]);
+        let message = new_message(cluster.body(&[ONE], &message(number)).await, &["$work"]);
         appending.push(message).await.unwrap();
     }
-    let last = new(cluster.body(&[ONE], &message(3)).await, &["$work"]);
+    let last = new_message(cluster.body(&[ONE], &message(3)).await, &["$work"]);
     let appended = appending.finish(last).await.unwrap();
     assert_eq!((appended.uids.first, appended.uids.last), (uid(1), uid(3)));
     assert_eq!(appended.uid_validity, inbox.uid_validity);
     let too_many: Vec<String> = (0..101).map(|number| format!("k{number}")).collect();
     let too_many: Vec<&str> = too_many.iter().map(String::as_str).collect();
     let mut appending = ann.begin_append(inbox.id);
-    let message = new(cluster.body(&[ONE], &message(4)).await, &[]);
+    let message = new_message(cluster.body(&[ONE], &message(4)).await, &[]);
     appending.push(message).await.unwrap();
-    let last = new(cluster.body(&[ONE], &noise(300_000)).await, &too_many);
+    let last = new_message(cluster.body(&[ONE], &incompressible_bytes(300_000)).await, &too_many);
     assert_eq!(appending.finish(last).await.unwrap_err().class(), ErrorClass::User);
-    let after = ann.mailbox(inbox.id, Freshness::Latest).await.unwrap().info;
-    assert_eq!((after.messages, after.uid_next), (3, 4));
+    let inbox_after = ann.mailbox(inbox.id, Freshness::Latest).await.unwrap().info;
+    assert_eq!((inbox_after.messages, inbox_after.uid_next), (3, 4));
     assert_eq!(
         cluster.replica(ONE, |replica| replica.live_blobs().len()),
         3,
@@ -275,8 +305,8 @@ async fn append_is_atomic_and_returns_uids() {
 async fn m10_append_stores_what_was_sent() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
-    let odd: &[u8] = b"no header\nbare \r and \0 and 8\xFFbit";
-    for bytes in [odd, b""] {
+    let malformed_message: &[u8] = b"no header\nbare \r and \0 and 8\xFFbit";
+    for bytes in [malformed_message, b""] {
         let body = cluster.body(&[ONE], bytes).await;
         let message = NewMessage {
             body,
@@ -291,7 +321,7 @@ async fn m10_append_stores_what_was_sent() {
     let sizes: Vec<_> = maildrop.items().iter().map(|item| item.size as usize).collect();
     assert_eq!(
         sizes,
-        [odd.len() + 4, 0],
+        [malformed_message.len() + 4, 0],
         "bare LF and CR become CRLF, and CRLF ends it"
     );
     cluster.check(ONE, &[ANN]);
@@ -310,7 +340,7 @@ async fn m07_reply_joins_its_parent_thread_and_threads_never_merge() {
         let body = cluster.body(&[ONE], text.as_bytes()).await;
         cluster
             .mailstore()
-            .deliver(body, &once(), &[to(ANN, ONE)])
+            .deliver(body, &one_shot_delivery(), &[recipient_in_group(ANN, ONE)])
             .await
             .results[0]
             .as_ref()
@@ -334,19 +364,19 @@ async fn i07_inbox_is_never_replaced_by_an_empty_one() {
     let body = cluster.body(&[ONE], &message(1)).await;
     cluster
         .mailstore()
-        .deliver(body, &once(), &[to(ANN, ONE)])
+        .deliver(body, &one_shot_delivery(), &[recipient_in_group(ANN, ONE)])
         .await
         .results[0]
         .as_ref()
         .unwrap();
-    let before = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info;
+    let inbox_before = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info;
     // Creating the account again, on any node and any number of times, finds the existing one.
-    let elsewhere = cluster.other_node().account(ANN, ONE);
-    cluster.groups.plan(ONE, [Some(Fault::Twice)]);
-    assert!(!elsewhere.ensure(Some(7)).await.unwrap());
+    let ann_on_other_node = cluster.other_node().account(ANN, ONE);
+    cluster.groups.queue_faults(ONE, [Some(Fault::Twice)]);
+    assert!(!ann_on_other_node.ensure(Some(7)).await.unwrap());
     assert_eq!(
         ann.mailbox(name("inbox"), Freshness::Latest).await.unwrap().info,
-        before
+        inbox_before
     );
     assert_eq!(ann.quota(Freshness::Latest).await.unwrap().quota_bytes, None);
     // A group that does not hold the account returns an error instead of an empty mailbox.
@@ -365,16 +395,19 @@ async fn i07_inbox_is_never_replaced_by_an_empty_one() {
 async fn m14_retry_after_lost_reply_is_stored_once_and_returns_first_delivery() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let store = cluster.mailstore().clone();
-    let first = sent(CARL);
-    cluster.groups.plan(ONE, [Some(Fault::LostAnswer)]);
+    let first = retryable_delivery(CARL);
+    cluster.groups.queue_faults(ONE, [Some(Fault::LostAnswer)]);
     let body = cluster.body(&[ONE], &message(1)).await;
-    let lost = store.deliver(body, &first, &[to(ANN, ONE)]).await;
+    let lost = store.deliver(body, &first, &[recipient_in_group(ANN, ONE)]).await;
     assert_eq!(lost.results[0].as_ref().unwrap_err().class(), ErrorClass::Uncertain);
     // Any node may receive the retry.
-    let again = sent(CARL);
+    let retry = retryable_delivery(CARL);
     let body = cluster.body(&[ONE], &message(1)).await;
-    let repeated = cluster.other_node().deliver(body, &again, &[to(ANN, ONE)]).await;
-    assert_eq!(placed(&repeated.results[0]).delivery, first.id);
+    let repeated = cluster
+        .other_node()
+        .deliver(body, &retry, &[recipient_in_group(ANN, ONE)])
+        .await;
+    assert_eq!(expect_stored(&repeated.results[0]).delivery, first.id);
     let quota = ann.quota(Freshness::Latest).await.unwrap();
     assert_eq!((quota.messages, quota.suppressed), (1, 1));
     assert_eq!(cluster.replica(ONE, |replica| replica.live_blobs().len()), 1);
@@ -386,15 +419,15 @@ async fn m14_duplicate_requires_same_content_and_sender() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let store = cluster.mailstore().clone();
     let cases = [
-        (sent(CARL), 1),
-        (sent(CARL), 2),
-        (sent("dora@test.example"), 1),
-        (sent(""), 1),
+        (retryable_delivery(CARL), 1),
+        (retryable_delivery(CARL), 2),
+        (retryable_delivery("dora@test.example"), 1),
+        (retryable_delivery(""), 1),
     ];
     for (delivery, number) in &cases {
         let body = cluster.body(&[ONE], &message(*number)).await;
-        let delivered = store.deliver(body, delivery, &[to(ANN, ONE)]).await;
-        assert_eq!(placed(&delivered.results[0]).delivery, delivery.id);
+        let delivered = store.deliver(body, delivery, &[recipient_in_group(ANN, ONE)]).await;
+        assert_eq!(expect_stored(&delivered.results[0]).delivery, delivery.id);
     }
     assert_eq!(ann.quota(Freshness::Latest).await.unwrap().messages, cases.len() as u64);
     cluster.check(ONE, &[ANN]);
@@ -407,10 +440,12 @@ async fn m14_identical_message_after_close_is_stored_again() {
     let closer = DeliveryCloser::new(store.clone());
     for round in 1..=3 {
         let body = cluster.body(&[ONE], &message(1)).await;
-        let delivered = store.deliver(body, &sent(CARL), &[to(ANN, ONE)]).await;
+        let delivered = store
+            .deliver(body, &retryable_delivery(CARL), &[recipient_in_group(ANN, ONE)])
+            .await;
         assert_eq!(ann.quota(Freshness::Latest).await.unwrap().messages, round);
         delivered.open.close();
-        cluster.groups.plan(ONE, [Some(Fault::NotDone)]);
+        cluster.groups.queue_faults(ONE, [Some(Fault::NotDone)]);
         closer.run_once().await;
         closer.run_once().await;
     }
@@ -426,9 +461,12 @@ async fn m14_identical_message_is_stored_again_while_its_close_is_pending() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for round in 1..=3 {
         let body = cluster.body(&[ONE], &message(1)).await;
-        let delivery = sent(CARL);
-        let delivered = cluster.mailstore().deliver(body, &delivery, &[to(ANN, ONE)]).await;
-        assert_eq!(placed(&delivered.results[0]).delivery, delivery.id);
+        let delivery = retryable_delivery(CARL);
+        let delivered = cluster
+            .mailstore()
+            .deliver(body, &delivery, &[recipient_in_group(ANN, ONE)])
+            .await;
+        assert_eq!(expect_stored(&delivered.results[0]).delivery, delivery.id);
         assert_eq!(ann.quota(Freshness::Latest).await.unwrap().messages, round);
         delivered.open.close();
     }
@@ -440,11 +478,16 @@ async fn m14_dedup_window_ends_five_days_after_the_last_attempt() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let sweeper = crate::front::Sweeper::new(cluster.mailstore().clone());
     let mut stored = Vec::new();
-    for wait_ms in [0, REDELIVERY_MS - 1, 1, REDELIVERY_MS] {
+    for wait_ms in [0, DEDUP_WINDOW_MS - 1, 1, DEDUP_WINDOW_MS] {
         cluster.advance_time(ONE, std::time::Duration::from_millis(wait_ms));
         sweeper.sweep(ONE, cluster.now_ms(ONE)).await.unwrap();
         let body = cluster.body(&[ONE], &message(1)).await;
-        drop(cluster.mailstore().deliver(body, &sent(CARL), &[to(ANN, ONE)]).await);
+        drop(
+            cluster
+                .mailstore()
+                .deliver(body, &retryable_delivery(CARL), &[recipient_in_group(ANN, ONE)])
+                .await,
+        );
         stored.push(ann.quota(Freshness::Latest).await.unwrap().messages);
     }
     assert_eq!(stored, [1, 1, 1, 2]);

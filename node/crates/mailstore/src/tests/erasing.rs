@@ -6,11 +6,13 @@ use mail_model::{AccountId, EntryName, SystemFlags};
 
 use crate::command::{CloseDeliveries, CloseScope, ClosedDelivery, EraseAccount, LockMaildrop, Sweep};
 use crate::front::{Accepted, Account, DeliverRecipient, Delivery, Freshness, NewMessage, SelectMode, StoreError};
-use crate::limits::TOMBSTONE_MS;
+use crate::limits::TOMBSTONE_TTL_MS;
 use crate::query::CheckBodies;
 use crate::record::{EntryValue, Pop3Identity};
 use crate::rejection::Rejection;
-use crate::testing::{ANN, BOB, Cluster, DATE, MailReplica, ONE, Replica, flags, message, name, noise, uid};
+use crate::testing::{
+    ANN, BOB, Cluster, DATE, MailReplica, ONE, Replica, flags, incompressible_bytes, message, name, uid,
+};
 use crate::{DeliveryId, DeliveryKey, LockId, key};
 
 /// Delivers one message to Ann and Bob, as a client that retries until it gets a reply.
@@ -33,13 +35,13 @@ async fn send(cluster: &Cluster) -> Vec<Result<Accepted, StoreError>> {
         requested_dsn: None,
         is_junk: false,
     });
-    let body = cluster.body(&[ONE], &noise(600_000)).await;
+    let body = cluster.body(&[ONE], &incompressible_bytes(600_000)).await;
     cluster.mailstore().deliver(body, &delivery, &recipients).await.results
 }
 
 async fn append(cluster: &Cluster, account: &Account, number: u64, keyword: &str) {
     let inbox = account.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
-    let new = NewMessage {
+    let new_message = NewMessage {
         body: cluster.body(&[account.group()], &message(number)).await,
         flags: flags(SystemFlags::DELETED, &[keyword]),
         date: DATE,
@@ -48,11 +50,11 @@ async fn append(cluster: &Cluster, account: &Account, number: u64, keyword: &str
             order: None,
         }),
     };
-    account.append(inbox, new).await.unwrap();
+    account.append(inbox, new_message).await.unwrap();
 }
 
 /// A group in which Ann has a row in every table and shares a message with Bob.
-async fn with_everything() -> (Cluster, Account, Account) {
+async fn with_rows_in_every_table() -> (Cluster, Account, Account) {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let bob = cluster.mailstore().account(BOB, ONE);
     bob.ensure(None).await.unwrap();
@@ -73,7 +75,7 @@ async fn with_everything() -> (Cluster, Account, Account) {
     (cluster, ann, bob)
 }
 
-fn erase_some(replica: &mut Replica, account: AccountId, rows: u32) -> bool {
+fn erase_step(replica: &mut Replica, account: AccountId, rows: u32) -> bool {
     let is_done = replica.apply(EraseAccount { account, rows }, None).unwrap();
     let report = replica.run_query(CheckBodies {}).unwrap();
     assert_eq!(report.findings, Vec::<String>::new());
@@ -82,19 +84,19 @@ fn erase_some(replica: &mut Replica, account: AccountId, rows: u32) -> bool {
 
 #[tokio::test]
 async fn erased_account_leaves_only_its_marker() {
-    let (cluster, ann, bob) = with_everything().await;
+    let (cluster, ann, bob) = with_rows_in_every_table().await;
     cluster.replica(ONE, |replica| {
         let rows = replica.rows().into_iter();
-        let of_ann = rows.filter(|(key, _)| key::account_of(key) == Some(ANN));
-        let tables: BTreeSet<u8> = of_ann.map(|(key, _)| key[0]).collect();
-        let every = (0x01..=0x08).chain(0x0F..=0x13).chain(0x21..=0x23).collect();
-        assert!(tables.is_superset(&every), "{tables:?}");
-        while !erase_some(replica, ANN, 3) {}
-        assert!(erase_some(replica, ANN, 3), "a step repeated");
+        let ann_rows = rows.filter(|(key, _)| key::account_of(key) == Some(ANN));
+        let tables: BTreeSet<u8> = ann_rows.map(|(key, _)| key[0]).collect();
+        let expected_tables = (0x01..=0x08).chain(0x0F..=0x13).chain(0x21..=0x23).collect();
+        assert!(tables.is_superset(&expected_tables), "{tables:?}");
+        while !erase_step(replica, ANN, 3) {}
+        assert!(erase_step(replica, ANN, 3), "a step repeated");
         replica.check(&[BOB]);
     });
-    let gone = ann.quota(Freshness::Latest).await.unwrap_err();
-    assert_eq!(gone.rejection(), Some(Rejection::NoSuchAccount));
+    let error = ann.quota(Freshness::Latest).await.unwrap_err();
+    assert_eq!(error.rejection(), Some(Rejection::NoSuchAccount));
     let view = bob.select(name("INBOX"), SelectMode::ReadOnly).await.unwrap();
     let (details, _) = bob.details(view.mailbox(), &[uid(1)], false).await.unwrap();
     let mut reader = bob.read(&details[0], 0..u64::MAX);
@@ -102,42 +104,42 @@ async fn erased_account_leaves_only_its_marker() {
     while let Some(part) = reader.next().await.unwrap() {
         bytes.extend_from_slice(&part);
     }
-    assert!(bytes == noise(600_000), "the body that both had");
+    assert!(bytes == incompressible_bytes(600_000), "the body that both had");
 
     cluster.replica(ONE, |replica| {
-        while !erase_some(replica, BOB, 3) {}
-        replica.now_ms += 2 * TOMBSTONE_MS;
-        while replica.apply(Sweep, None).unwrap().more {}
-        let left: Vec<_> = replica.rows().into_iter().map(|(key, _)| key).collect();
-        assert_eq!(left, [ANN, BOB].map(key::erased));
+        while !erase_step(replica, BOB, 3) {}
+        replica.now_ms += 2 * TOMBSTONE_TTL_MS;
+        while replica.apply(Sweep, None).unwrap().has_more {}
+        let remaining_keys: Vec<_> = replica.rows().into_iter().map(|(key, _)| key).collect();
+        assert_eq!(remaining_keys, [ANN, BOB].map(key::erased));
         assert!(replica.live_blobs().is_empty());
     });
 }
 
 #[tokio::test]
 async fn delivery_skips_an_erased_account_but_reaches_other_recipients() {
-    let (cluster, ann, _) = with_everything().await;
+    let (cluster, ann, _) = with_rows_in_every_table().await;
     // At first only her account row is removed, and her delivery rows still exist.
     for rows in [1, 1_000] {
-        cluster.replica(ONE, |replica| assert_eq!(erase_some(replica, ANN, rows), rows > 1));
+        cluster.replica(ONE, |replica| assert_eq!(erase_step(replica, ANN, rows), rows > 1));
         let answers = send(&cluster).await;
         let refused = answers[0].as_ref().unwrap_err().rejection();
         assert_eq!(refused, Some(Rejection::NoSuchAccount));
-        assert!(matches!(answers[1], Ok(Accepted::Placed(_))));
+        assert!(matches!(answers[1], Ok(Accepted::Stored(_))));
     }
     let refused = ann.ensure(None).await.unwrap_err().rejection();
     assert_eq!(refused, Some(Rejection::NoSuchAccount));
     cluster.replica(ONE, |replica| {
-        let before = replica.rows();
-        let late = ClosedDelivery {
+        let rows_before = replica.rows();
+        let late_close = ClosedDelivery {
             account: ANN,
             key: DeliveryKey([9; 16]),
             delivery: DeliveryId([9; 16]),
             scope: CloseScope::Target,
             acknowledged_ms: 1,
         };
-        let deliveries = vec![late];
+        let deliveries = vec![late_close];
         replica.apply(CloseDeliveries { deliveries }, None).unwrap();
-        assert_eq!(replica.rows(), before);
+        assert_eq!(replica.rows(), rows_before);
     });
 }

@@ -20,7 +20,7 @@ use crate::{BodySource, DeliveryId, DeliveryKey, IdSeed, LockId};
 
 const KEYWORDS: [&str; 3] = ["red", "green", "blue"];
 /// INBOX and two of the mailboxes that every account has.
-const BOXES: [&str; 3] = ["INBOX", "Archive", "Trash"];
+const MAILBOX_NAMES: [&str; 3] = ["INBOX", "Archive", "Trash"];
 
 #[derive(Clone, Debug)]
 pub(super) enum Step {
@@ -69,16 +69,16 @@ pub(super) enum Step {
 }
 
 pub(super) fn steps() -> impl Strategy<Value = Vec<Step>> {
-    let at = 0..BOXES.len();
+    let mailbox_index = 0..MAILBOX_NAMES.len();
     let step = prop_oneof![
         4 => (0_usize..40).prop_map(|len| Step::Deliver { len }),
-        3 => (at.clone(), 0_usize..40, any::<u8>(), any::<u8>())
+        3 => (mailbox_index.clone(), 0_usize..40, any::<u8>(), any::<u8>())
             .prop_map(|(to, len, flags, keywords)| Step::Append { to, len, flags, keywords }),
-        4 => (at.clone(), any::<u16>(), 0_u8..3, any::<u8>(), any::<u8>())
+        4 => (mailbox_index.clone(), any::<u16>(), 0_u8..3, any::<u8>(), any::<u8>())
             .prop_map(|(mailbox, uids, mode, flags, keywords)| Step::Store { mailbox, uids, mode, flags, keywords }),
-        2 => (at.clone(), any::<u16>()).prop_map(|(mailbox, uids)| Step::Expunge { mailbox, uids }),
-        2 => (at.clone(), at.clone(), any::<u16>()).prop_map(|(from, to, uids)| Step::Copy { from, to, uids }),
-        2 => (at.clone(), at, any::<u16>()).prop_map(|(from, to, uids)| Step::Move { from, to, uids }),
+        2 => (mailbox_index.clone(), any::<u16>()).prop_map(|(mailbox, uids)| Step::Expunge { mailbox, uids }),
+        2 => (mailbox_index.clone(), mailbox_index.clone(), any::<u16>()).prop_map(|(from, to, uids)| Step::Copy { from, to, uids }),
+        2 => (mailbox_index.clone(), mailbox_index, any::<u16>()).prop_map(|(from, to, uids)| Step::Move { from, to, uids }),
         1 => any::<u16>().prop_map(|uids| Step::Quit { uids }),
         1 => Just(Step::RenameInbox),
         1 => (1_u8..75).prop_map(|minutes| Step::Wait { minutes }),
@@ -109,12 +109,15 @@ impl Mailbox {
     }
 
     fn take(&mut self, uids: &[Uid], wanted: impl Fn(&Message) -> bool) -> Vec<(Uid, Message)> {
-        let there: Vec<_> = uids
+        let matching_uids: Vec<_> = uids
             .iter()
             .filter(|uid| self.messages.get(uid).is_some_and(&wanted))
             .copied()
             .collect();
-        there.iter().filter_map(|uid| self.messages.remove_entry(uid)).collect()
+        matching_uids
+            .iter()
+            .filter_map(|uid| self.messages.remove_entry(uid))
+            .collect()
     }
 }
 
@@ -129,24 +132,24 @@ struct Run {
     erasing: bool,
 }
 
-fn chosen(bits: u16) -> Vec<Uid> {
+fn uids_from_bits(bits: u16) -> Vec<Uid> {
     (0..16)
         .filter(|bit| bits & (1 << bit) != 0)
         .map(|bit| uid(bit + 1))
         .collect()
 }
 
-fn words(bits: u8) -> BTreeSet<&'static str> {
+fn keywords_from_bits(bits: u8) -> BTreeSet<&'static str> {
     (0..3)
         .filter(|bit| bits & (1 << bit) != 0)
         .map(|bit| KEYWORDS[bit])
         .collect()
 }
 
-fn flag_set(system: SystemFlags, words: &BTreeSet<&'static str>) -> FlagSet {
+fn flag_set(system: SystemFlags, keyword_names: &BTreeSet<&'static str>) -> FlagSet {
     FlagSet {
         system,
-        keywords: words.iter().map(|word| keyword(word)).collect(),
+        keywords: keyword_names.iter().map(|word| keyword(word)).collect(),
     }
 }
 
@@ -157,7 +160,7 @@ impl Run {
             let quota_bytes = None;
             replica.apply(EnsureAccount { account, quota_bytes }, None).unwrap();
         }
-        let boxes = BOXES.iter().map(|text| {
+        let boxes = MAILBOX_NAMES.iter().map(|text| {
             let mailbox = name(text).into();
             let info = replica.run_query(GetMailbox { account: ANN, mailbox }).unwrap().info;
             Mailbox {
@@ -242,7 +245,7 @@ impl Run {
                 flags,
                 keywords,
             } => {
-                let (flags, keywords) = (SystemFlags::from_bits(flags), words(keywords));
+                let (flags, keywords) = (SystemFlags::from_bits(flags), keywords_from_bits(keywords));
                 let (source, blob, seed) = self.source(len);
                 let item = AppendItem {
                     source,
@@ -269,17 +272,18 @@ impl Run {
                 keywords,
             } => self.store(mailbox, uids, mode, flags, keywords),
             Step::Expunge { mailbox, uids } => {
-                let uids = chosen(uids);
+                let uids = uids_from_bits(uids);
                 let command = Expunge {
                     account: ANN,
                     mailbox: id(self, mailbox),
                     uids: uids.iter().copied().collect(),
                 };
-                let gone = self.boxes[mailbox].take(&uids, |message| message.flags.contains(SystemFlags::DELETED));
-                self.delete(command, gone);
+                let removed_messages =
+                    self.boxes[mailbox].take(&uids, |message| message.flags.contains(SystemFlags::DELETED));
+                self.delete(command, removed_messages);
             }
             Step::Copy { from, to, uids } => {
-                let uids = chosen(uids);
+                let uids = uids_from_bits(uids);
                 let (from_id, to_id) = (id(self, from), id(self, to));
                 let set = uids.iter().copied().collect();
                 self.apply(
@@ -298,7 +302,7 @@ impl Run {
                 copies.into_iter().for_each(|copy| self.boxes[to].add(copy));
             }
             Step::Move { from, to, uids } => {
-                let uids = chosen(uids);
+                let uids = uids_from_bits(uids);
                 let (from_id, to_id) = (id(self, from), id(self, to));
                 let set = uids.iter().copied().collect();
                 self.apply(
@@ -314,7 +318,7 @@ impl Run {
                 moved.into_iter().for_each(|(_, message)| self.boxes[to].add(message));
             }
             Step::Quit { uids } => {
-                let uids = chosen(uids);
+                let uids = uids_from_bits(uids);
                 let mailbox = id(self, 0);
                 let inbox = self
                     .replica
@@ -331,8 +335,8 @@ impl Run {
                     uids: uids.iter().copied().collect(),
                     holder: LockId([1; 16]),
                 };
-                let gone = self.boxes[0].take(&uids, |_| true);
-                self.delete(command, gone);
+                let removed_messages = self.boxes[0].take(&uids, |_| true);
+                self.delete(command, removed_messages);
             }
             Step::RenameInbox => self.rename_inbox(),
             Step::Wait { minutes } => {
@@ -357,7 +361,11 @@ impl Run {
     }
 
     fn store(&mut self, mailbox: usize, uids: u16, mode: u8, flags: u8, keywords: u8) {
-        let (uids, flags, keywords) = (chosen(uids), SystemFlags::from_bits(flags), words(keywords));
+        let (uids, flags, keywords) = (
+            uids_from_bits(uids),
+            SystemFlags::from_bits(flags),
+            keywords_from_bits(keywords),
+        );
         let mode = [StoreMode::Add, StoreMode::Remove, StoreMode::Replace][usize::from(mode)];
         let command = StoreFlags {
             account: ANN,
@@ -424,13 +432,17 @@ impl Run {
                 to: u32::MAX,
             };
             let page = self.replica.run_query(query).unwrap();
-            let found: BTreeMap<_, _> = page
+            let actual_messages: BTreeMap<_, _> = page
                 .messages()
                 .map(|message| {
                     let (uid, hot) = message.unwrap();
                     let word = |number: usize| selected.keywords[number].as_str();
-                    let known = |text: &str| KEYWORDS.iter().find(|word| **word == text).copied();
-                    let keywords = hot.keywords.iter().filter_map(|number| known(word(number))).collect();
+                    let find_keyword = |text: &str| KEYWORDS.iter().find(|word| **word == text).copied();
+                    let keywords = hot
+                        .keywords
+                        .iter()
+                        .filter_map(|number| find_keyword(word(number)))
+                        .collect();
                     (
                         uid,
                         Message {
@@ -441,7 +453,7 @@ impl Run {
                     )
                 })
                 .collect();
-            assert_eq!(found, model.messages, "mailbox {}", selected.info.name);
+            assert_eq!(actual_messages, model.messages, "mailbox {}", selected.info.name);
             assert_eq!(selected.info.uid_next, u64::from(model.next));
         }
         self.compare_deleted();

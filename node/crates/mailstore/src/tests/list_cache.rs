@@ -8,14 +8,14 @@ use proptest::prelude::*;
 
 use crate::command::{AppendItem, AppendMessages, StoreMode, Sweep};
 use crate::front::{Account, Expunges, Freshness, MailboxView, SelectMode};
-use crate::limits::{KEPT_VIEW_MESSAGES_MIN, TOMBSTONE_MS};
+use crate::limits::{LIST_CACHE_ENTRY_MESSAGES_MIN, TOMBSTONE_TTL_MS};
 use crate::record::{BodyFacts, StructureRow};
 use crate::testing::{ANN, Cluster, DATE, MailReplica, ONE, flags, name};
 use crate::{BodySource, IdSeed};
 
 const KEYWORDS: [&str; 3] = ["red", "green", "blue"];
 /// Enough messages for the mailbox to stay large enough to be cached, whatever a history expunges.
-const MESSAGES: usize = 2 * KEPT_VIEW_MESSAGES_MIN;
+const MESSAGES: usize = 2 * LIST_CACHE_ENTRY_MESSAGES_MIN;
 
 #[derive(Clone, Debug)]
 enum Step {
@@ -92,9 +92,9 @@ async fn fill(cluster: &Cluster, account: &Account, count: usize) {
     });
 }
 
-type Shown = BTreeMap<Uid, (SystemFlags, Vec<String>)>;
+type ViewContents = BTreeMap<Uid, (SystemFlags, Vec<String>)>;
 
-fn shown(view: &MailboxView) -> Shown {
+fn view_contents(view: &MailboxView) -> ViewContents {
     let keywords = |entry: crate::front::ViewEntry<'_>| {
         let numbers = entry.keywords.iter();
         numbers.map(|number| view.keywords()[number].to_string()).collect()
@@ -106,17 +106,17 @@ fn shown(view: &MailboxView) -> Shown {
 }
 
 /// The messages that differ between two views.
-fn differences(one: &MailboxView, other: &MailboxView) -> Vec<Uid> {
-    let (one, other) = (shown(one), shown(other));
-    let uids = one.keys().chain(other.keys()).copied();
-    uids.filter(|uid| one.get(uid) != other.get(uid)).collect()
+fn differences(left: &MailboxView, right_view: &MailboxView) -> Vec<Uid> {
+    let (left, right_view) = (view_contents(left), view_contents(right_view));
+    let uids = left.keys().chain(right_view.keys()).copied();
+    uids.filter(|uid| left.get(uid) != right_view.get(uid)).collect()
 }
 
 async fn run(steps: Vec<Step>) {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     fill(&cluster, &ann, MESSAGES).await;
     let mailbox = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
-    let mut open = None;
+    let mut open_view = None;
     for step in steps {
         let range = |first: u32, count: u32| -> Vec<Uid> { (first..first + count).filter_map(Uid::new).collect() };
         match step {
@@ -142,10 +142,10 @@ async fn run(steps: Vec<Step>) {
                 let fresh = fresh.select(mailbox, SelectMode::ReadOnly).await.unwrap();
                 assert_eq!(differences(&view, &fresh), []);
                 assert_eq!(view.synced_modseq(), fresh.synced_modseq());
-                open = Some(view);
+                open_view = Some(view);
             }
             Step::Sync { hold_back } => {
-                let Some(view) = &mut open else { continue };
+                let Some(view) = &mut open_view else { continue };
                 let expunges = if hold_back {
                     Expunges::HoldBack
                 } else {
@@ -153,14 +153,14 @@ async fn run(steps: Vec<Step>) {
                 };
                 view.sync(Freshness::Latest, expunges).await.unwrap();
             }
-            Step::Close => open = None,
+            Step::Close => open_view = None,
             Step::Forget => {
-                cluster.advance_time(ONE, Duration::from_millis(2 * TOMBSTONE_MS));
+                cluster.advance_time(ONE, Duration::from_millis(2 * TOMBSTONE_TTL_MS));
                 cluster.replica(ONE, |replica| replica.apply(Sweep, None).unwrap());
             }
         }
     }
-    drop(open);
+    drop(open_view);
     let view = ann.select(mailbox, SelectMode::ReadOnly).await.unwrap();
     let fresh = cluster.other_node().account(ANN, ONE);
     let fresh = fresh.select(mailbox, SelectMode::ReadOnly).await.unwrap();

@@ -27,13 +27,13 @@ async fn append(
         uidl: uidl.to_owned(),
         order,
     });
-    let new = NewMessage {
+    let new_message = NewMessage {
         body,
         flags: flags(SystemFlags::NONE, &[]),
         date: DATE,
         pop3,
     };
-    let appended = account.append(inbox, new).await;
+    let appended = account.append(inbox, new_message).await;
     appended
         .map(drop)
         .map_err(|error| error.rejection().expect("a plain no"))
@@ -43,15 +43,15 @@ async fn append(
 async fn m09_maildrop_lock_is_exclusive_until_its_lease_expires() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let first = ann.open_maildrop().await.unwrap();
-    let elsewhere = cluster.other_node().account(ANN, ONE);
-    let refused = elsewhere.open_maildrop().await.err().unwrap();
+    let ann_on_other_node = cluster.other_node().account(ANN, ONE);
+    let refused = ann_on_other_node.open_maildrop().await.err().unwrap();
     assert_eq!(refused.rejection(), Some(Rejection::MaildropInUse));
     cluster.advance_time(ONE, Duration::from_secs(10));
     first.renew().await.unwrap();
     cluster.advance_time(ONE, Duration::from_secs(10));
-    assert!(elsewhere.open_maildrop().await.is_err(), "renewed");
+    assert!(ann_on_other_node.open_maildrop().await.is_err(), "renewed");
     cluster.advance_time(ONE, Duration::from_secs(6));
-    let second = elsewhere.open_maildrop().await.unwrap();
+    let second = ann_on_other_node.open_maildrop().await.unwrap();
     assert_eq!(
         first.renew().await.unwrap_err().rejection(),
         Some(Rejection::MaildropLockLost)
@@ -74,7 +74,7 @@ async fn m09_quit_deletes_the_listed_messages_despite_later_changes() {
     append(&cluster, &ann, 4, None).await.unwrap();
     cluster.advance_time(ONE, Duration::from_secs(60));
     maildrop.quit(&marked).await.unwrap();
-    let left: Vec<_> = ann
+    let remaining: Vec<_> = ann
         .open_maildrop()
         .await
         .unwrap()
@@ -82,7 +82,7 @@ async fn m09_quit_deletes_the_listed_messages_despite_later_changes() {
         .iter()
         .map(|item| item.uid)
         .collect();
-    assert_eq!(left, [uid(2), uid(4)]);
+    assert_eq!(remaining, [uid(2), uid(4)]);
     cluster.check(ONE, &[ANN]);
 }
 
@@ -99,16 +99,19 @@ async fn m09_uidl_derives_from_uidvalidity_and_uid() {
             .map(|item| item.uidl.clone())
             .collect::<Vec<_>>()
     };
-    let life = inbox_uid_validity(&ann).await;
+    let uid_validity = inbox_uid_validity(&ann).await;
     let maildrop = ann.open_maildrop().await.unwrap();
     assert_eq!(
         listed(&maildrop),
-        [format!("{life:x}.00000001"), format!("{life:x}.00000002")]
+        [
+            format!("{uid_validity:x}.00000001"),
+            format!("{uid_validity:x}.00000002")
+        ]
     );
     maildrop.quit(&[uid(1)]).await.unwrap();
     assert_eq!(
         listed(&ann.open_maildrop().await.unwrap()),
-        [format!("{life:x}.00000002")]
+        [format!("{uid_validity:x}.00000002")]
     );
     cluster.check(ONE, &[ANN]);
 }
@@ -118,9 +121,9 @@ async fn m09_uidl_derives_from_uidvalidity_and_uid() {
 async fn m05_recreated_account_gets_a_new_uidvalidity() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     cluster.advance_time(ONE, Duration::from_secs(60));
-    let next = cluster.mailstore().account(BOB, ONE);
-    next.ensure(None).await.unwrap();
-    assert!(inbox_uid_validity(&next).await > inbox_uid_validity(&ann).await);
+    let new_account = cluster.mailstore().account(BOB, ONE);
+    new_account.ensure(None).await.unwrap();
+    assert!(inbox_uid_validity(&new_account).await > inbox_uid_validity(&ann).await);
 }
 
 #[tokio::test]
@@ -133,21 +136,24 @@ async fn i01_import_preserves_uidls() {
     append(&cluster, &ann, 3, Some(("old-server-3", Some(1))))
         .await
         .unwrap();
-    let life = inbox_uid_validity(&ann).await;
+    let uid_validity = inbox_uid_validity(&ann).await;
     let maildrop = ann.open_maildrop().await.unwrap();
     let listed: Vec<_> = maildrop.items().iter().map(|item| item.uidl.as_str()).collect();
-    assert_eq!(listed, ["old-server-3", "old-server-7", &format!("{life:x}.00000001")]);
-    for bad in [
+    assert_eq!(
+        listed,
+        ["old-server-3", "old-server-7", &format!("{uid_validity:x}.00000001")]
+    );
+    for invalid_uidl in [
         "old-server-7",
         "",
         "with space",
-        &format!("{life:x}.00000009"),
+        &format!("{uid_validity:x}.00000009"),
         &"x".repeat(71),
     ] {
         assert_eq!(
-            append(&cluster, &ann, 4, Some((bad, None))).await,
+            append(&cluster, &ann, 4, Some((invalid_uidl, None))).await,
             Err(Rejection::BadUidl),
-            "{bad:?}"
+            "{invalid_uidl:?}"
         );
     }
     maildrop.quit(&[uid(2)]).await.unwrap();

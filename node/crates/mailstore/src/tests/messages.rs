@@ -7,7 +7,7 @@ use mail_model::{ModSeq, SystemFlags};
 use crate::command::StoreMode;
 use crate::front::{Account, ErrorClass, Freshness, NewMessage, SelectMode, StoreError, Sweeper};
 use crate::key;
-use crate::limits::{KEPT_BODY_MS, KEYWORDS_PER_MAILBOX, KEYWORDS_PER_MESSAGE, TOMBSTONE_MS};
+use crate::limits::{EXPUNGED_BODY_RETENTION_MS, KEYWORDS_PER_MAILBOX, KEYWORDS_PER_MESSAGE, TOMBSTONE_TTL_MS};
 use crate::rejection::{LimitKind, Rejection};
 use crate::testing::{ANN, Cluster, DATE, MailReplica, ONE, flags, keyword, message, name, uid, uids};
 
@@ -16,13 +16,13 @@ async fn with_messages(count: u64) -> (Cluster, Account, mail_model::MailboxId) 
     let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
     for number in 1..=count {
         let body = cluster.body(&[ONE], &message(number)).await;
-        let new = NewMessage {
+        let new_message = NewMessage {
             body,
             flags: flags(SystemFlags::NONE, &[]),
             date: DATE,
             pop3: None,
         };
-        ann.append(inbox, new).await.unwrap();
+        ann.append(inbox, new_message).await.unwrap();
     }
     (cluster, ann, inbox)
 }
@@ -34,7 +34,7 @@ async fn modseq(account: &Account) -> ModSeq {
 #[tokio::test]
 async fn m03_command_advances_modseq_once_and_a_no_op_does_not() {
     let (cluster, ann, inbox) = with_messages(3).await;
-    let before = modseq(&ann).await;
+    let modseq_before = modseq(&ann).await;
     let seen = flags(SystemFlags::SEEN, &[]);
     let stored = ann
         .store_flags(inbox, &uids(&[1, 2, 3]), StoreMode::Add, &seen)
@@ -42,7 +42,7 @@ async fn m03_command_advances_modseq_once_and_a_no_op_does_not() {
         .unwrap();
     assert_eq!(
         (stored[0].modseq, modseq(&ann).await),
-        (ModSeq(before.0 + 1), ModSeq(before.0 + 1))
+        (ModSeq(modseq_before.0 + 1), ModSeq(modseq_before.0 + 1))
     );
     let stored = ann
         .store_flags(inbox, &uids(&[1, 2, 9]), StoreMode::Add, &seen)
@@ -50,9 +50,9 @@ async fn m03_command_advances_modseq_once_and_a_no_op_does_not() {
         .unwrap();
     assert!(stored[0].changed.is_empty());
     ann.expunge(inbox, &uids(&[1])).await.unwrap();
-    assert_eq!(modseq(&ann).await, ModSeq(before.0 + 1), "nothing was \\Deleted");
+    assert_eq!(modseq(&ann).await, ModSeq(modseq_before.0 + 1), "nothing was \\Deleted");
     let info = ann.mailbox(inbox, Freshness::Latest).await.unwrap().info;
-    assert_eq!((info.unseen, info.highest_modseq), (0, ModSeq(before.0 + 1)));
+    assert_eq!((info.unseen, info.highest_modseq), (0, ModSeq(modseq_before.0 + 1)));
     cluster.check(ONE, &[ANN]);
 }
 
@@ -60,8 +60,8 @@ async fn m03_command_advances_modseq_once_and_a_no_op_does_not() {
 async fn m07_keywords_keep_their_first_spelling_and_compare_without_case() {
     let (cluster, ann, inbox) = with_messages(2).await;
     for (number, spelling) in [(1, "Work"), (2, "WORK")] {
-        let work = flags(SystemFlags::NONE, &[spelling]);
-        ann.store_flags(inbox, &uids(&[number]), StoreMode::Add, &work)
+        let work_keyword = flags(SystemFlags::NONE, &[spelling]);
+        ann.store_flags(inbox, &uids(&[number]), StoreMode::Add, &work_keyword)
             .await
             .unwrap();
     }
@@ -85,7 +85,7 @@ async fn m07_keywords_keep_their_first_spelling_and_compare_without_case() {
 #[tokio::test]
 async fn m07_keywords_are_limited_per_message_and_per_mailbox() {
     let (cluster, ann, inbox) = with_messages(1).await;
-    let many = |from: usize, count: usize| {
+    let keyword_set = |from: usize, count: usize| {
         let mut set = flags(SystemFlags::NONE, &[]);
         set.keywords = (from..from + count)
             .map(|number| keyword(&format!("k{number}")))
@@ -93,45 +93,69 @@ async fn m07_keywords_are_limited_per_message_and_per_mailbox() {
         set
     };
     let rejection = |outcome: Result<_, StoreError>| outcome.map(drop).unwrap_err().rejection();
-    let all = uids(&[1]);
+    let all_uids = uids(&[1]);
     let error = ann
-        .store_flags(inbox, &all, StoreMode::Replace, &many(0, KEYWORDS_PER_MESSAGE + 1))
+        .store_flags(
+            inbox,
+            &all_uids,
+            StoreMode::Replace,
+            &keyword_set(0, KEYWORDS_PER_MESSAGE + 1),
+        )
         .await;
     assert_eq!(rejection(error), Some(Rejection::Limit(LimitKind::KeywordsOfMessage)));
-    ann.store_flags(inbox, &all, StoreMode::Replace, &many(0, KEYWORDS_PER_MESSAGE))
-        .await
-        .unwrap();
-    let error = ann.store_flags(inbox, &all, StoreMode::Add, &many(500, 1)).await;
+    ann.store_flags(
+        inbox,
+        &all_uids,
+        StoreMode::Replace,
+        &keyword_set(0, KEYWORDS_PER_MESSAGE),
+    )
+    .await
+    .unwrap();
+    let error = ann
+        .store_flags(inbox, &all_uids, StoreMode::Add, &keyword_set(500, 1))
+        .await;
     assert_eq!(rejection(error), Some(Rejection::Limit(LimitKind::KeywordsOfMessage)));
     for from in (KEYWORDS_PER_MESSAGE..KEYWORDS_PER_MAILBOX).step_by(KEYWORDS_PER_MESSAGE) {
-        ann.store_flags(inbox, &all, StoreMode::Replace, &many(from, KEYWORDS_PER_MESSAGE))
-            .await
-            .unwrap();
+        ann.store_flags(
+            inbox,
+            &all_uids,
+            StoreMode::Replace,
+            &keyword_set(from, KEYWORDS_PER_MESSAGE),
+        )
+        .await
+        .unwrap();
     }
     let error = ann
-        .store_flags(inbox, &all, StoreMode::Replace, &many(KEYWORDS_PER_MAILBOX, 1))
+        .store_flags(
+            inbox,
+            &all_uids,
+            StoreMode::Replace,
+            &keyword_set(KEYWORDS_PER_MAILBOX, 1),
+        )
         .await;
     assert_eq!(rejection(error), Some(Rejection::Limit(LimitKind::KeywordsOfMailbox)));
 
     // The keyword limit never blocks a message from entering the mailbox: keywords beyond the limit are dropped.
     let archive = ann.mailbox(name("Archive"), Freshness::Latest).await.unwrap().info.id;
-    ann.copy(inbox, &all, archive).await.unwrap();
+    ann.copy(inbox, &all_uids, archive).await.unwrap();
     let set = flags(SystemFlags::NONE, &["k1", "fresh"]);
-    ann.store_flags(archive, &all, StoreMode::Replace, &set).await.unwrap();
-    ann.move_messages(archive, &all, inbox).await.unwrap();
+    ann.store_flags(archive, &all_uids, StoreMode::Replace, &set)
+        .await
+        .unwrap();
+    ann.move_messages(archive, &all_uids, inbox).await.unwrap();
     let view = ann.select(inbox, SelectMode::ReadOnly).await.unwrap();
-    let kept = view.entries().get(1).unwrap().keywords.iter();
-    let kept: Vec<_> = kept.map(|number| view.keywords()[number].as_str()).collect();
-    assert_eq!(kept, ["k1"]);
+    let kept_keywords = view.entries().get(1).unwrap().keywords.iter();
+    let kept_keywords: Vec<_> = kept_keywords.map(|number| view.keywords()[number].as_str()).collect();
+    assert_eq!(kept_keywords, ["k1"]);
     cluster.check(ONE, &[ANN]);
 }
 
 #[tokio::test]
 async fn m13_copies_overrun_the_quota_by_one_message_at_most() {
     let (cluster, ann, inbox) = with_messages(3).await;
-    let used = ann.quota(Freshness::Latest).await.unwrap().used_bytes;
+    let usage_bytes = ann.quota(Freshness::Latest).await.unwrap().used_bytes;
     let archive = ann.mailbox(name("Archive"), Freshness::Latest).await.unwrap().info.id;
-    ann.set_quota(Some(used + 1)).await.unwrap();
+    ann.set_quota(Some(usage_bytes + 1)).await.unwrap();
     let error = ann.copy(inbox, &uids(&[1, 2]), archive).await.unwrap_err();
     assert_eq!(error.rejection(), Some(Rejection::OverQuota));
     ann.copy(inbox, &uids(&[1]), archive).await.unwrap();
@@ -160,8 +184,8 @@ async fn copy_shares_body_and_ids_and_carries_flags_and_keywords() {
     let view = ann.select(archive, SelectMode::ReadOnly).await.unwrap();
     assert_eq!(view.entries().get(0).unwrap().flags, SystemFlags::FLAGGED);
     assert_eq!(view.entries().get(0).unwrap().keywords.len(), 2);
-    let none = ann.copy(inbox, &uids(&[8]), archive).await.unwrap();
-    assert_eq!(none[0].target, None);
+    let empty_result = ann.copy(inbox, &uids(&[8]), archive).await.unwrap();
+    assert_eq!(empty_result[0].target, None);
     cluster.check(ONE, &[ANN]);
 }
 
@@ -177,7 +201,7 @@ async fn a_moved_message_is_in_one_mailbox_at_every_instant() {
     );
     assert_eq!(counts, (1, 2));
     assert_eq!(ann.quota(Freshness::Latest).await.unwrap().messages, 3);
-    cluster.groups.plan(ONE, [Some(crate::testing::Fault::NotDone)]);
+    cluster.groups.queue_faults(ONE, [Some(crate::testing::Fault::NotDone)]);
     let (done, error) = ann.move_messages(inbox, &uids(&[2]), trash).await.unwrap_err();
     assert!(done.is_empty());
     assert_eq!(error.class(), ErrorClass::Temporary);
@@ -210,14 +234,14 @@ async fn m11_expunged_message_stays_readable_until_its_retention_ends() {
     cluster.check(ONE, &[ANN]);
 
     let sweeper = Sweeper::new(cluster.mailstore().clone());
-    cluster.advance_time(ONE, Duration::from_millis(KEPT_BODY_MS - 1));
+    cluster.advance_time(ONE, Duration::from_millis(EXPUNGED_BODY_RETENTION_MS - 1));
     sweeper.sweep(ONE, cluster.now_ms(ONE)).await.unwrap();
     assert_eq!(cluster.replica(ONE, |replica| replica.live_blobs().len()), 2, "not yet");
     cluster.advance_time(ONE, Duration::from_millis(1));
     sweeper.sweep(ONE, cluster.now_ms(ONE)).await.unwrap();
     assert_eq!(cluster.replica(ONE, |replica| replica.live_blobs().len()), 1);
-    let (gone, _) = ann.details(inbox, &uids(&[1]), false).await.unwrap();
-    assert!(gone.is_empty());
+    let (expunged_details, _) = ann.details(inbox, &uids(&[1]), false).await.unwrap();
+    assert!(expunged_details.is_empty());
     let error = ann.read(&details[0], 0..u64::MAX).next().await.unwrap_err();
     assert!(matches!(error, StoreError::Expunged));
     cluster.check(ONE, &[ANN]);
@@ -234,7 +258,10 @@ async fn m03_expired_tombstone_raises_the_tombstone_floor() {
     ann.expunge(inbox, &uids(&[2])).await.unwrap();
     let expunged_at = modseq(&ann).await;
     let sweeper = Sweeper::new(cluster.mailstore().clone());
-    for time in [KEPT_BODY_MS, TOMBSTONE_MS - KEPT_BODY_MS] {
+    for time in [
+        EXPUNGED_BODY_RETENTION_MS,
+        TOMBSTONE_TTL_MS - EXPUNGED_BODY_RETENTION_MS,
+    ] {
         cluster.advance_time(ONE, Duration::from_millis(time));
         sweeper.sweep(ONE, cluster.now_ms(ONE)).await.unwrap();
     }
@@ -264,7 +291,7 @@ async fn m02_apply_trusts_the_structure_and_sizes_in_the_command() {
     let stored = details[0].summary.structure.clone().unwrap();
     assert_eq!(stored.parser_version, mail_message::PARSER_VERSION);
     // Entries of an older or newer parser are applied as they are.
-    let other = crate::record::StructureRow {
+    let other_structure = crate::record::StructureRow {
         parser_version: 999,
         bytes: b"not ours".to_vec(),
     };
@@ -283,7 +310,7 @@ async fn m02_apply_trusts_the_structure_and_sizes_in_the_command() {
             seed: crate::IdSeed::random(),
             source: crate::BodySource::Inline {
                 facts,
-                structure: other.clone(),
+                structure: other_structure.clone(),
             },
             thread_keys: Vec::new(),
             date: DATE,
@@ -299,7 +326,7 @@ async fn m02_apply_trusts_the_structure_and_sizes_in_the_command() {
         replica.apply(command, Some(record)).unwrap();
     });
     let (details, _) = ann.details(inbox, &uids(&[2]), true).await.unwrap();
-    assert_eq!(details[0].summary.structure, Some(other));
+    assert_eq!(details[0].summary.structure, Some(other_structure));
     cluster.check(ONE, &[ANN]);
 }
 
@@ -312,13 +339,13 @@ async fn summary_reads_no_cold_or_body_rows() {
         replica.damage(key::cold(ANN, inbox, uid(1)), None);
         replica.damage(key::body(summary.hot.body), None);
     });
-    let found = ann.summaries(inbox, &uids(&[1]), true).await.unwrap();
-    assert_eq!(found, (vec![summary], false));
+    let summaries_found = ann.summaries(inbox, &uids(&[1]), true).await.unwrap();
+    assert_eq!(summaries_found, (vec![summary], false));
 }
 
 #[tokio::test]
 async fn m04_ids_do_not_depend_on_group_or_log_position() {
-    let mut seen = Vec::new();
+    let mut observed_ids = Vec::new();
     for (group, padding) in [(ONE, 0), (crate::testing::TWO, 5)] {
         let mut replica = crate::testing::Replica::new(group);
         for _ in 0..padding {
@@ -372,8 +399,8 @@ async fn m04_ids_do_not_depend_on_group_or_log_position() {
         let listed = replica
             .run_query(crate::query::GetMaildrop { account: ANN, from: 0 })
             .unwrap();
-        seen.push((outcomes, listed));
+        observed_ids.push((outcomes, listed));
         replica.check(&[ANN]);
     }
-    assert_eq!(seen[0], seen[1]);
+    assert_eq!(observed_ids[0], observed_ids[1]);
 }

@@ -53,7 +53,7 @@ async fn stepwise_inbox_rename_copies_metadata() {
 #[tokio::test]
 async fn the_check_finds_each_missing_row() {
     let sent = MailboxId(3);
-    for (lost, finding) in [
+    for (lost_key, finding) in [
         (key::entry(ANN, sent, &entry(0)), "account counts MetadataRow"),
         (key::entry_value(ANN, sent, &entry(0)), "has no value"),
         (key::metadata(ANN), "account counts MetadataRow"),
@@ -61,7 +61,7 @@ async fn the_check_finds_each_missing_row() {
     ] {
         let (cluster, ann) = Cluster::with_account(ANN).await;
         set(&ann, "Sent", 1).await.unwrap();
-        cluster.replica(ONE, |replica| replica.damage(lost, None));
+        cluster.replica(ONE, |replica| replica.damage(lost_key, None));
         let findings = ann.check().await.unwrap().findings;
         assert!(findings.iter().any(|found| found.contains(finding)), "{findings:?}");
     }

@@ -4,34 +4,34 @@ use std::time::Duration;
 
 use mail_model::{LogIndex, NodeId, Notify, StatusCode};
 
-use super::deliveries::to;
+use super::deliveries::recipient_in_group;
 use crate::command::{ClaimOutbound, Enqueued, OutboundChange, RecipientResult, Settlement, Verdict};
 use crate::front::{DeliveryCloser, OutboundQueue, Sweeper};
-use crate::limits::{CLAIM_MS, DELAY_TOLD_AFTER_MS, HELD_ALLOWANCES_MAX, QUEUED_MS};
+use crate::limits::{CLAIM_LEASE_MS, DELAY_NOTIFICATION_AGE_MS, HELD_ALLOWANCES_MAX, QUEUE_LIFETIME_MS};
 use crate::query::OutboundEntry;
 use crate::record::{ClaimPurpose, Hold, LocalCopy, OutboundSummary, Progress, RemoteOutcome, SubQueue};
-use crate::testing::{ANN, BOB, Cluster, Fault, N1, N2, ONE, TWO, message, noise, outgoing};
+use crate::testing::{ANN, BOB, Cluster, Fault, N1, N2, ONE, TWO, incompressible_bytes, message, outgoing};
 use crate::{Allowance, Rejection};
 
 const SENT: Verdict = Verdict::Sent {
     remote_sends_dsn: false,
 };
 
-struct Site {
+struct Fixture {
     cluster: Cluster,
     queue: OutboundQueue,
 }
 
-impl Site {
+impl Fixture {
     fn new() -> Self {
         let cluster = Cluster::new(&[ONE, TWO]);
         let queue = cluster.mailstore().outbound(ONE);
         Self { cluster, queue }
     }
 
-    async fn with(recipients: &[&str]) -> Self {
+    async fn with_message_to(recipients: &[&str]) -> Self {
         let site = Self::new();
-        site.cluster.send_out(&message(0), outgoing(recipients)).await;
+        site.cluster.submit_outgoing(&message(0), outgoing(recipients)).await;
         site
     }
 
@@ -39,21 +39,21 @@ impl Site {
         self.cluster.advance_time(ONE, Duration::from_millis(ms));
     }
 
-    async fn claim_up_to(&self, node: NodeId, lane: SubQueue, recipients_max: u32) -> Vec<OutboundEntry> {
+    async fn claim_up_to(&self, node: NodeId, sub_queue: SubQueue, recipients_max: u32) -> Vec<OutboundEntry> {
         let claim = ClaimOutbound {
             node,
-            sub_queue: lane,
+            sub_queue,
             is_failover: false,
             recipients_max,
         };
-        let mut feed = self.queue.follow().await.unwrap();
+        let mut feed = self.queue.subscribe().await.unwrap();
         let (_, entries) = self.queue.claim(claim, &mut feed).await.unwrap();
         self.cluster.check(ONE, &[]);
         entries
     }
 
-    async fn claim(&self, node: NodeId, lane: SubQueue) -> Vec<OutboundEntry> {
-        self.claim_up_to(node, lane, 500).await
+    async fn claim(&self, node: NodeId, sub_queue: SubQueue) -> Vec<OutboundEntry> {
+        self.claim_up_to(node, sub_queue, 500).await
     }
 
     async fn claim_one(&self) -> OutboundEntry {
@@ -75,11 +75,11 @@ impl Site {
             },
         };
         let settlement = Settlement {
-            name: entry.name,
+            id: entry.id,
             claim: claim.entry,
             node: Some(claim.node),
             completed_dsns: entry.row.recipients.iter().filter_map(|to| to.pending_dsn).collect(),
-            results: entry.row.waiting().zip(verdicts).map(result).collect(),
+            results: entry.row.pending_recipients().zip(verdicts).map(result).collect(),
             retry_delay_ms: 0,
         };
         self.queue.settle(vec![settlement]).await.unwrap();
@@ -88,29 +88,33 @@ impl Site {
 
     async fn renew(&self, entry: &OutboundEntry) -> bool {
         let claim: LogIndex = entry.row.claim.unwrap().entry;
-        self.queue.renew(vec![(entry.name, claim)]).await.unwrap() == [true]
+        self.queue.renew(vec![(entry.id, claim)]).await.unwrap() == [true]
     }
 
     async fn change(&self, change: OutboundChange) -> Vec<bool> {
-        let names: Vec<_> = self.all().await.iter().map(|entry| entry.name).collect();
+        let names: Vec<_> = self.all_entries().await.iter().map(|entry| entry.id).collect();
         let applied = self.queue.change(change, &names).await.unwrap();
         self.cluster.check(ONE, &[]);
         applied
     }
 
-    async fn all(&self) -> Vec<OutboundEntry> {
-        let mut all: Vec<OutboundEntry> = Vec::new();
+    async fn all_entries(&self) -> Vec<OutboundEntry> {
+        let mut entries: Vec<OutboundEntry> = Vec::new();
         loop {
-            match self.queue.page(all.last().map(|last| last.name)).await.unwrap() {
-                page if page.is_empty() => return all,
-                page => all.extend(page),
+            match self.queue.page(entries.last().map(|last| last.id)).await.unwrap() {
+                page if page.is_empty() => return entries,
+                page => entries.extend(page),
             }
         }
     }
 
     /// Each recipient's progress, and whether a DSN is pending for the recipient.
     async fn states(&self) -> Vec<(Progress, bool)> {
-        let recipients = self.all().await.into_iter().flat_map(|entry| entry.row.recipients);
+        let recipients = self
+            .all_entries()
+            .await
+            .into_iter()
+            .flat_map(|entry| entry.row.recipients);
         recipients.map(|to| (to.progress, to.pending_dsn.is_some())).collect()
     }
 
@@ -119,8 +123,8 @@ impl Site {
     }
 
     /// Asserts that no row and no blob is left after some days.
-    async fn assert_nothing_stays(&self) {
-        self.advance_time(2 * QUEUED_MS);
+    async fn assert_nothing_left(&self) {
+        self.advance_time(2 * QUEUE_LIFETIME_MS);
         let sweeper = Sweeper::new(self.cluster.mailstore().clone());
         sweeper.sweep(ONE, self.cluster.now_ms(ONE)).await.unwrap();
         self.cluster.assert_erased(ONE, &[]);
@@ -129,39 +133,45 @@ impl Site {
 
 #[tokio::test]
 async fn message_has_a_row_per_host_and_is_removed_with_the_last_row() {
-    let many: Vec<_> = (0..101).map(|number| format!("{number}@c.org")).collect();
+    let many_recipients: Vec<_> = (0..101).map(|number| format!("{number}@c.org")).collect();
     let mut recipients = vec!["x@a.org", "y@b.org", "z@A.org.", "x@a.org"];
-    recipients.extend(many.iter().map(String::as_str));
-    let site = Site::with(&recipients).await;
+    recipients.extend(many_recipients.iter().map(String::as_str));
+    let site = Fixture::with_message_to(&recipients).await;
     assert_eq!(site.cluster.groups.total().applied, 1);
     let sizes = |entries: &[OutboundEntry]| Vec::from_iter(entries.iter().map(|entry| entry.row.recipients.len()));
     let first = site.claim_up_to(N1, SubQueue::For(N1), 102).await;
-    let rest = site.claim(N1, SubQueue::For(N1)).await;
-    assert_eq!((sizes(&first), sizes(&rest)), (vec![2, 1], vec![100, 1]));
-    for entry in first.iter().chain(&rest) {
+    let remaining_entries = site.claim(N1, SubQueue::For(N1)).await;
+    assert_eq!((sizes(&first), sizes(&remaining_entries)), (vec![2, 1], vec![100, 1]));
+    for entry in first.iter().chain(&remaining_entries) {
         assert_eq!(site.cluster.live_blobs(ONE), 1);
         site.settle(entry, &[SENT; 100]).await;
     }
-    site.assert_nothing_stays().await;
+    site.assert_nothing_left().await;
 }
 
 #[tokio::test]
 async fn restore_holds_messages_and_dsns_until_released() {
-    let site = Site::with(&["x@a.org", "x@b.org", "x@c.org"]).await;
+    let site = Fixture::with_message_to(&["x@a.org", "x@b.org", "x@c.org"]).await;
     let [failed, _, spam] = site.claim(N1, SubQueue::For(N1)).await.try_into().unwrap();
     site.settle(&failed, &[Verdict::Failed]).await;
-    site.queue.change(OutboundChange::Hold, &[spam.name]).await.unwrap();
+    site.queue.change(OutboundChange::Hold, &[spam.id]).await.unwrap();
     let (skipped, accounts) = (1, Vec::new());
-    let reopen = crate::command::Reopen { skipped, accounts }.into_payload();
+    let reopen = crate::command::Reopen {
+        skip_count: skipped,
+        accounts,
+    }
+    .into_payload();
     site.cluster.replica(ONE, |replica| replica.apply_payload(reopen, None));
 
-    site.advance_time(2 * QUEUED_MS);
-    let all = site.all().await;
-    let holds = all.iter().map(|entry| (entry.row.hold, entry.row.listed().count()));
-    let held = [Hold::Restored, Hold::Restored, Hold::Administrator];
-    assert_eq!(Vec::from_iter(holds), held.map(|hold| (Some(hold), 1)));
+    site.advance_time(2 * QUEUE_LIFETIME_MS);
+    let entries = site.all_entries().await;
+    let holds = entries
+        .iter()
+        .map(|entry| (entry.row.hold, entry.row.listed_recipients().count()));
+    let expected_holds = [Hold::Restored, Hold::Restored, Hold::Administrator];
+    assert_eq!(Vec::from_iter(holds), expected_holds.map(|hold| (Some(hold), 1)));
     assert_eq!(site.summary().await.sub_queues, []);
-    let names = [all[0].name, all[1].name];
+    let names = [entries[0].id, entries[1].id];
     site.queue.change(OutboundChange::Release, &names).await.unwrap();
     let claimed = site.claim(N2, SubQueue::AnySender).await;
     let purposes = claimed.iter().map(|entry| entry.row.claim.unwrap().purpose);
@@ -173,13 +183,13 @@ async fn restore_holds_messages_and_dsns_until_released() {
 
 #[tokio::test]
 async fn claim_is_exclusive_until_it_ends() {
-    let site = Site::with(&["x@a.org"]).await;
+    let site = Fixture::with_message_to(&["x@a.org"]).await;
     let first = site.claim_one().await;
-    site.advance_time(CLAIM_MS - 1);
+    site.advance_time(CLAIM_LEASE_MS - 1);
     assert!(site.renew(&first).await);
-    site.advance_time(CLAIM_MS - 1);
-    for lane in [SubQueue::For(N1), SubQueue::ClaimedBy(N1), SubQueue::AnySender] {
-        assert_eq!(site.claim(N2, lane).await, []);
+    site.advance_time(CLAIM_LEASE_MS - 1);
+    for sub_queue in [SubQueue::For(N1), SubQueue::ClaimedBy(N1), SubQueue::AnySender] {
+        assert_eq!(site.claim(N2, sub_queue).await, []);
     }
     site.advance_time(1);
     assert_eq!(site.claim(N2, SubQueue::ClaimedBy(N1)).await.len(), 1);
@@ -196,26 +206,30 @@ async fn claim_is_exclusive_until_it_ends() {
 
 #[tokio::test]
 async fn lost_claim_records_only_sent_results() {
-    let site = Site::with(&["x@a.org", "y@a.org", "z@a.org"]).await;
-    let lost = site.claim_one().await;
-    site.advance_time(CLAIM_MS);
-    let [new] = site.claim(N1, SubQueue::ClaimedBy(N1)).await.try_into().unwrap();
-    site.settle(&lost, &[SENT, Verdict::Deferred, Verdict::Failed]).await;
-    let waits = (Progress::Waiting, false);
-    assert_eq!(site.states().await, [(Progress::Sent, false), waits, waits]);
-    assert!(site.renew(&new).await);
-    site.settle(&new, &[Verdict::Failed, SENT, SENT]).await;
-    site.assert_nothing_stays().await;
+    let site = Fixture::with_message_to(&["x@a.org", "y@a.org", "z@a.org"]).await;
+    let lost_claim = site.claim_one().await;
+    site.advance_time(CLAIM_LEASE_MS);
+    let [new_claim] = site.claim(N1, SubQueue::ClaimedBy(N1)).await.try_into().unwrap();
+    site.settle(&lost_claim, &[SENT, Verdict::Deferred, Verdict::Failed])
+        .await;
+    let waiting_state = (Progress::Waiting, false);
+    assert_eq!(
+        site.states().await,
+        [(Progress::Sent, false), waiting_state, waiting_state]
+    );
+    assert!(site.renew(&new_claim).await);
+    site.settle(&new_claim, &[Verdict::Failed, SENT, SENT]).await;
+    site.assert_nothing_left().await;
 }
 
 #[tokio::test]
 async fn retries_back_off_with_one_delay_dsn_and_one_failure_dsn() {
-    let site = Site::with(&["x@a.org"]).await;
+    let site = Fixture::with_message_to(&["x@a.org"]).await;
     let began_ms = site.cluster.now_ms(ONE);
     let (mut attempts, mut notices) = (Vec::new(), Vec::new());
-    while let Some(lane) = site.summary().await.sub_queues.first() {
-        site.advance_time(lane.first_ms - site.cluster.now_ms(ONE));
-        let (entry, minute) = (site.claim_one().await, (lane.first_ms - began_ms) / 60_000);
+    while let Some(sub_queue) = site.summary().await.sub_queues.first() {
+        site.advance_time(sub_queue.earliest_due_ms - site.cluster.now_ms(ONE));
+        let (entry, minute) = (site.claim_one().await, (sub_queue.earliest_due_ms - began_ms) / 60_000);
         let recipient = &entry.row.recipients[0];
         notices.extend(recipient.pending_dsn.map(|number| (number, recipient.progress, minute)));
         let is_for_attempt = entry.row.claim.unwrap().purpose != ClaimPurpose::DsnsOnly;
@@ -224,13 +238,13 @@ async fn retries_back_off_with_one_delay_dsn_and_one_failure_dsn() {
     }
     assert_eq!(attempts[..8], [0, 5, 15, 35, 75, 135, 195, 255]);
     assert_eq!(notices, [(0, Progress::Delayed, 255), (1, Progress::Expired, 7_215)]);
-    site.assert_nothing_stays().await;
+    site.assert_nothing_left().await;
 }
 
 #[tokio::test]
 async fn single_attempt_after_a_local_outage_expires_no_recipient() {
-    let site = Site::with(&["x@a.org"]).await;
-    site.advance_time(2 * QUEUED_MS);
+    let site = Fixture::with_message_to(&["x@a.org"]).await;
+    site.advance_time(2 * QUEUE_LIFETIME_MS);
     site.settle(&site.claim_one().await, &[Verdict::Deferred]).await;
     assert_eq!(site.states().await, [(Progress::Delayed, true)]);
 }
@@ -238,7 +252,7 @@ async fn single_attempt_after_a_local_outage_expires_no_recipient() {
 #[tokio::test]
 async fn row_remains_until_the_requested_dsns_are_sent() {
     let (site, mut mail) = (
-        Site::new(),
+        Fixture::new(),
         outgoing(&["a@a.org", "b@a.org", "c@a.org", "d@a.org", "e@a.org"]),
     );
     let never = Notify::default();
@@ -246,37 +260,37 @@ async fn row_remains_until_the_requested_dsns_are_sent() {
     for (to, notify) in mail.recipients.iter_mut().zip([success, success, never]) {
         to.dsn.notify = Some(notify);
     }
-    site.cluster.send_out(&message(0), mail).await;
+    site.cluster.submit_outgoing(&message(0), mail).await;
     let passed_on = Verdict::Sent { remote_sends_dsn: true };
     let verdicts = [SENT, passed_on, Verdict::Failed, Verdict::Failed, SENT];
     site.settle(&site.claim_one().await, &verdicts).await;
-    let owed = Vec::from_iter(site.states().await.into_iter().map(|(_, is_owed)| is_owed));
-    assert_eq!(owed, [true, false, false, true, false]);
+    let pending_dsns = Vec::from_iter(site.states().await.into_iter().map(|(_, is_owed)| is_owed));
+    assert_eq!(pending_dsns, [true, false, false, true, false]);
     let entry = site.claim_one().await;
     assert_eq!(entry.row.claim.unwrap().purpose, ClaimPurpose::DsnsOnly);
     site.settle(&entry, &[]).await;
-    site.assert_nothing_stays().await;
+    site.assert_nothing_left().await;
 }
 
 #[tokio::test]
 async fn dsn_triggered_while_another_is_sent_stays_pending() {
-    let site = Site::with(&["x@a.org"]).await;
-    site.advance_time(DELAY_TOLD_AFTER_MS);
+    let site = Fixture::with_message_to(&["x@a.org"]).await;
+    site.advance_time(DELAY_NOTIFICATION_AGE_MS);
     site.settle(&site.claim_one().await, &[Verdict::Deferred]).await;
-    let telling = site.claim_one().await;
+    let dsn_claim = site.claim_one().await;
     site.change(OutboundChange::Bounce).await;
-    site.settle(&telling, &[]).await;
+    site.settle(&dsn_claim, &[]).await;
     assert_eq!(site.states().await, [(Progress::Bounced, true)]);
 }
 
 #[tokio::test]
 async fn an_administrator_holds_releases_retries_and_removes() {
-    let site = Site::with(&["x@a.org"]).await;
-    let under_way = site.claim_one().await;
+    let site = Fixture::with_message_to(&["x@a.org"]).await;
+    let in_flight = site.claim_one().await;
     assert_eq!(site.change(OutboundChange::Hold).await, [true]);
-    assert!(!site.renew(&under_way).await, "the holder has to stop");
-    site.settle(&under_way, &[Verdict::Deferred]).await;
-    site.advance_time(2 * QUEUED_MS);
+    assert!(!site.renew(&in_flight).await, "the holder has to stop");
+    site.settle(&in_flight, &[Verdict::Deferred]).await;
+    site.advance_time(2 * QUEUE_LIFETIME_MS);
     assert_eq!(site.change(OutboundChange::Retry).await, [false]);
     let summary = site.summary().await;
     assert_eq!((summary.rows, summary.held, summary.sub_queues.len()), (1, 1, 0));
@@ -289,15 +303,15 @@ async fn an_administrator_holds_releases_retries_and_removes() {
     );
     assert_eq!(site.claim(N1, SubQueue::For(N1)).await, []);
     site.change(OutboundChange::Retry).await;
-    let under_way = site.claim_one().await;
+    let in_flight = site.claim_one().await;
     site.change(OutboundChange::Remove).await;
-    site.settle(&under_way, &[Verdict::Failed]).await;
-    site.assert_nothing_stays().await;
+    site.settle(&in_flight, &[Verdict::Failed]).await;
+    site.assert_nothing_left().await;
 }
 
 #[tokio::test]
 async fn mail_over_the_rate_limit_is_held() {
-    let site = Site::new();
+    let site = Fixture::new();
     let mail = |cost| {
         let mut mail = outgoing(&["x@a.org"]);
         let (per_hour, per_day) = (3, 5);
@@ -308,7 +322,7 @@ async fn mail_over_the_rate_limit_is_held() {
         });
         mail
     };
-    let send = async |cost| site.cluster.send_out(&message(0), mail(cost)).await;
+    let send = async |cost| site.cluster.submit_outgoing(&message(0), mail(cost)).await;
     assert_eq!(send(2).await, Enqueued::Queued);
     assert_eq!(send(2).await, Enqueued::Held(Hold::HourlyAllowance));
     assert_eq!(send(1).await, Enqueued::Queued);
@@ -332,12 +346,12 @@ async fn mail_over_the_rate_limit_is_held() {
     site.change(OutboundChange::Release).await;
     assert_eq!(send(3).await, Enqueued::Queued);
     site.change(OutboundChange::Remove).await;
-    site.assert_nothing_stays().await;
+    site.assert_nothing_left().await;
 }
 
 #[tokio::test]
 async fn m14_resubmitted_message_is_queued_once_per_recipient() {
-    let (site, large) = (Site::new(), noise(600_000));
+    let (site, large) = (Fixture::new(), incompressible_bytes(600_000));
     let store = site.cluster.mailstore();
     let send = async |recipients: &[&str]| {
         site.advance_time(1);
@@ -348,12 +362,12 @@ async fn m14_resubmitted_message_is_queued_once_per_recipient() {
         (store.deliver(body, &delivery, &[]).await, delivery.id)
     };
     let (_, first) = send(&["x@a.org"]).await;
-    let (again, _) = send(&["x@a.org"]).await;
-    assert_eq!(again.outgoing.unwrap().unwrap(), Enqueued::Duplicate(first));
+    let (retry, _) = send(&["x@a.org"]).await;
+    assert_eq!(retry.outgoing.unwrap().unwrap(), Enqueued::Duplicate(first));
     assert_eq!(site.cluster.live_blobs(ONE), 3, "the second upload is given up");
-    let (heard, _) = send(&["x@a.org", "y@b.org"]).await;
+    let (acknowledged, _) = send(&["x@a.org", "y@b.org"]).await;
     assert_eq!(site.states().await.len(), 2);
-    heard.open.close();
+    acknowledged.open.close();
     DeliveryCloser::new(store.clone()).run_once().await;
     let _ = send(&["x@a.org"]).await;
     assert_eq!(site.states().await.len(), 3, "sent on purpose");
@@ -361,28 +375,30 @@ async fn m14_resubmitted_message_is_queued_once_per_recipient() {
 
 #[tokio::test]
 async fn remote_mail_is_queued_after_local_delivery_and_shares_its_body() {
-    let (site, large) = (Site::new(), noise(600_000));
+    let (site, large) = (Fixture::new(), incompressible_bytes(600_000));
     let store = site.cluster.mailstore();
     store.account(ANN, ONE).ensure(None).await.unwrap();
-    let send = async |here: &[_]| {
+    let send = async |local_recipients: &[_]| {
         let (body, delivery) = (
             site.cluster.body(&[ONE], &large).await,
             site.cluster.submission(outgoing(&["x@a.org"])),
         );
-        store.deliver(body, &delivery, here).await.outgoing.unwrap()
+        store.deliver(body, &delivery, local_recipients).await.outgoing.unwrap()
     };
-    send(&[to(ANN, ONE), to(BOB, ONE)]).await.unwrap_err();
-    assert_eq!(site.all().await, []);
+    send(&[recipient_in_group(ANN, ONE), recipient_in_group(BOB, ONE)])
+        .await
+        .unwrap_err();
+    assert_eq!(site.all_entries().await, []);
     // Ann already has the message, so only the outbound queue uses the upload.
-    send(&[to(ANN, ONE)]).await.unwrap();
+    send(&[recipient_in_group(ANN, ONE)]).await.unwrap();
     site.cluster.check(ONE, &[ANN]);
 
     let (body, delivery) = (
-        site.cluster.body(&[ONE], &noise(500_000)).await,
+        site.cluster.body(&[ONE], &incompressible_bytes(500_000)).await,
         site.cluster.submission(outgoing(&["x@a.org"])),
     );
     store
-        .deliver(body, &delivery, &[to(ANN, ONE)])
+        .deliver(body, &delivery, &[recipient_in_group(ANN, ONE)])
         .await
         .outgoing
         .unwrap()
@@ -398,27 +414,29 @@ async fn remote_mail_is_queued_after_local_delivery_and_shares_its_body() {
 
 #[tokio::test]
 async fn enqueue_fails_over_when_the_group_is_unreachable() {
-    let site = Site::new();
+    let site = Fixture::new();
     site.cluster.groups.set(ONE, Fault::NoLeader);
-    site.cluster.send_out(&message(0), outgoing(&["x@a.org"])).await;
+    site.cluster.submit_outgoing(&message(0), outgoing(&["x@a.org"])).await;
     let page = site.cluster.mailstore().outbound(TWO).page(None).await;
     assert_eq!(page.unwrap().len(), 1);
 }
 
 #[tokio::test]
 async fn feed_reports_depth_and_age_and_pages_are_oldest_first() {
-    let site = Site::new();
-    let (mut feed, began_ms) = (site.queue.follow().await.unwrap(), site.cluster.now_ms(ONE));
+    let site = Fixture::new();
+    let (mut feed, began_ms) = (site.queue.subscribe().await.unwrap(), site.cluster.now_ms(ONE));
     for number in 0..300 {
-        site.cluster.send_out(&message(number), outgoing(&["x@a.org"])).await;
+        site.cluster
+            .submit_outgoing(&message(number), outgoing(&["x@a.org"]))
+            .await;
         assert!(feed.changed().await);
         site.advance_time(1);
     }
     assert!(
-        site.all()
+        site.all_entries()
             .await
             .iter()
-            .map(|entry| entry.name.queued_ms)
+            .map(|entry| entry.id.queued_ms)
             .eq(began_ms..began_ms + 300)
     );
     let claimed = site.claim_up_to(N1, SubQueue::For(N1), 3).await;
@@ -429,41 +447,50 @@ async fn feed_reports_depth_and_age_and_pages_are_oldest_first() {
     }
     assert_eq!(feed.summary().rows, 298);
     assert_eq!(
-        feed.summary().sub_queue(SubQueue::For(N1)).unwrap().first_ms,
+        feed.summary().sub_queue(SubQueue::For(N1)).unwrap().earliest_due_ms,
         began_ms + 3
     );
 }
 
 #[tokio::test]
 async fn queued_local_delivery_does_not_count_as_a_local_copy() {
-    for (is_away, expected) in [(false, LocalCopy::InMailbox), (true, LocalCopy::Missing)] {
-        let (site, mut mail) = (Site::new(), crate::testing::forwarded(&["x@a.org"]));
+    for (is_unreachable, expected) in [(false, LocalCopy::InMailbox), (true, LocalCopy::Missing)] {
+        let (site, mut mail) = (Fixture::new(), crate::testing::forwarded(&["x@a.org"]));
         let store = site.cluster.mailstore();
         store.account(ANN, ONE).ensure(None).await.unwrap();
         store.account(BOB, TWO).ensure(None).await.unwrap();
         mail.recipients[0].forwarded.as_mut().unwrap().copy = LocalCopy::InMailbox;
         let body = site.cluster.body(&[ONE, TWO], &message(0)).await;
-        if is_away {
+        if is_unreachable {
             site.cluster.groups.set(TWO, Fault::NoLeader);
         }
         let delivery = site.cluster.submission(mail);
-        let delivered = store.deliver(body, &delivery, &[to(ANN, ONE), to(BOB, TWO)]).await;
+        let delivered = store
+            .deliver(
+                body,
+                &delivery,
+                &[recipient_in_group(ANN, ONE), recipient_in_group(BOB, TWO)],
+            )
+            .await;
         delivered.outgoing.unwrap().unwrap();
-        assert_eq!(site.all().await[0].row.recipients[0].copy(), Some(expected));
+        assert_eq!(site.all_entries().await[0].row.recipients[0].copy(), Some(expected));
     }
 }
 
 /// Ann and Bob forward to `x@a.org` and `y@a.org`. Both deliveries fail, and the message is retained as undeliverable.
-async fn with_undeliverable() -> Site {
-    let (site, mut mail) = (Site::new(), crate::testing::forwarded(&["x@a.org", "y@a.org"]));
+async fn with_undeliverable() -> Fixture {
+    let (site, mut mail) = (Fixture::new(), crate::testing::forwarded(&["x@a.org", "y@a.org"]));
     mail.recipients[1].forwarded.as_mut().unwrap().account = Some(BOB);
-    site.cluster.send_out(&message(0), mail).await;
+    site.cluster.submit_outgoing(&message(0), mail).await;
     site.settle(&site.claim_one().await, &[Verdict::Failed; 2]).await;
-    let owing = site.claim_one().await;
-    let (name, places) = (owing.name, vec![0, 1]);
-    let failed = crate::command::RecipientSelection { name, indexes: places };
+    let dsn_claim = site.claim_one().await;
+    let (name, positions) = (dsn_claim.id, vec![0, 1]);
+    let failed = crate::command::RecipientSelection {
+        id: name,
+        indexes: positions,
+    };
     assert!(site.queue.retain_undeliverable(failed).await.unwrap());
-    site.settle(&owing, &[]).await;
+    site.settle(&dsn_claim, &[]).await;
     site
 }
 
@@ -471,32 +498,36 @@ async fn with_undeliverable() -> Site {
 async fn undeliverable_mail_survives_restore_and_is_erased_with_its_account() {
     let site = with_undeliverable().await;
     let (skipped, accounts) = (1, Vec::new());
-    let reopen = crate::command::Reopen { skipped, accounts }.into_payload();
+    let reopen = crate::command::Reopen {
+        skip_count: skipped,
+        accounts,
+    }
+    .into_payload();
     site.cluster.replica(ONE, |replica| replica.apply_payload(reopen, None));
     assert_eq!((site.summary().await.rows, site.cluster.live_blobs(ONE)), (0, 1));
     site.cluster.mailstore().erase_undeliverable(ANN).await.unwrap();
     site.cluster.check(ONE, &[]);
-    let [kept] = site.queue.undeliverable(None).await.unwrap().try_into().unwrap();
-    let left = kept.message.recipients.iter().map(|to| to.mailbox.to_string());
-    assert_eq!(Vec::from_iter(left), ["y@a.org"]);
+    let [retained] = site.queue.undeliverable(None).await.unwrap().try_into().unwrap();
+    let remaining_recipients = retained.message.recipients.iter().map(|to| to.mailbox.to_string());
+    assert_eq!(Vec::from_iter(remaining_recipients), ["y@a.org"]);
     site.cluster.mailstore().erase_undeliverable(BOB).await.unwrap();
-    site.assert_nothing_stays().await;
+    site.assert_nothing_left().await;
 }
 
 #[tokio::test]
 async fn a_stored_sender_is_found_in_any_group_until_it_expires() {
-    let (site, mut mail) = (Site::new(), outgoing(&["x@a.org"]));
+    let (site, mut mail) = (Fixture::new(), outgoing(&["x@a.org"]));
     let (token, sender) = (crate::SenderToken([7; 16]), crate::testing::mailbox("Carl@c.org"));
     let stored = crate::record::StoredSender { token, sender };
     mail.stored_sender = Some(stored.clone());
-    site.cluster.send_out(&message(0), mail).await;
+    site.cluster.submit_outgoing(&message(0), mail).await;
     site.settle(&site.claim_one().await, &[SENT]).await;
     let store = site.cluster.mailstore();
     site.cluster.groups.set(TWO, Fault::NoLeader);
     assert_eq!(store.stored_sender(token).await.unwrap(), Some(stored.sender));
-    site.advance_time(crate::limits::STORED_SENDER_MS);
-    site.assert_nothing_stays().await;
+    site.advance_time(crate::limits::STORED_SENDER_TTL_MS);
+    site.assert_nothing_left().await;
     assert!(store.stored_sender(token).await.is_err(), "the other group may have it");
-    site.cluster.groups.heal();
+    site.cluster.groups.clear_faults();
     assert_eq!(store.stored_sender(token).await.unwrap(), None);
 }

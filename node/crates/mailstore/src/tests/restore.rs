@@ -18,7 +18,9 @@ use crate::rejection::Rejection;
 use crate::state::INBOX;
 use crate::tables::AccountTable;
 use crate::testing::Fault::LostAnswer;
-use crate::testing::{ANN, ARCHIVE, Cluster, DATE, ONE, TRASH, flags, message, name, noise, span, uid};
+use crate::testing::{
+    ANN, ARCHIVE, Cluster, DATE, ONE, TRASH, flags, incompressible_bytes, message, name, uid, uid_range,
+};
 
 const DAY: Duration = Duration::from_hours(24);
 const IN_PLACE: RestoreMode = RestoreMode::InPlace { with_copies: false };
@@ -45,28 +47,28 @@ impl Fixture {
     /// In both the backup and the live account, Work has three messages, the last of which is large, and Work/Old is empty.
     async fn new() -> Self {
         let (cluster, ann) = Cluster::with_account(ANN).await;
-        let work = ann.create(name("Work")).await.unwrap();
+        let work_id = ann.create(name("Work")).await.unwrap();
         ann.create(name("Work/Old")).await.unwrap();
         ann.set_subscription(name("Work"), true).await.unwrap();
-        for bytes in [message(1), message(2), noise(2 * PIECE_BYTES + 1)] {
-            let new = NewMessage {
+        for bytes in [message(1), message(2), incompressible_bytes(2 * PIECE_BYTES + 1)] {
+            let new_message = NewMessage {
                 body: cluster.body(&[ONE], &bytes).await,
                 flags: flags(SystemFlags::SEEN, &["red"]),
                 date: DATE,
                 pop3: None,
             };
-            ann.append(work, new).await.unwrap();
+            ann.append(work_id, new_message).await.unwrap();
         }
         let past = cluster.fork(ONE).mailstore().account(ANN, ONE);
         Self {
             cluster,
             ann,
             past,
-            work,
+            work: work_id,
         }
     }
 
-    async fn lose_work(&self) {
+    async fn lose_work_folder(&self) {
         self.cluster.mailstore().set_retain_deleted(false);
         self.ann.delete(name("Work/Old")).await.unwrap();
         self.ann.delete(name("Work")).await.unwrap();
@@ -79,11 +81,11 @@ impl Fixture {
 
     /// Restores Work, and returns the number of messages restored.
     async fn restore(&self, mode: &RestoreMode) -> u64 {
-        let (selection, mut messages) = (self.select(&of("Work"), mode).await, 0);
-        let mut room = FreeSpace(u64::MAX);
-        let restore = self
-            .ann
-            .restore(&self.past, &selection, &mut room, |step| messages += step.done.messages);
+        let (selection, mut messages) = (self.select(&folder_filter("Work"), mode).await, 0);
+        let mut free_space = FreeSpace(u64::MAX);
+        let restore = self.ann.restore(&self.past, &selection, &mut free_space, |step| {
+            messages += step.restored.messages
+        });
         restore.await.unwrap();
         self.cluster.check(ONE, &[ANN]);
         messages
@@ -91,11 +93,14 @@ impl Fixture {
 
     /// Restores mail and metadata. Returns how many entries were announced, restored and skipped.
     async fn restore_entries(&self, filter: &RestoreFilter, mode: &RestoreMode) -> [u64; 3] {
-        let (selection, mut room) = (self.select(filter, mode).await, FreeSpace(u64::MAX));
-        self.ann.restore(&self.past, &selection, &mut room, drop).await.unwrap();
+        let (selection, mut free_space) = (self.select(filter, mode).await, FreeSpace(u64::MAX));
+        self.ann
+            .restore(&self.past, &selection, &mut free_space, drop)
+            .await
+            .unwrap();
         let entries = self.ann.restore_metadata(&self.past, &selection).await.unwrap();
         self.cluster.check(ONE, &[ANN]);
-        [selection.entries, entries.done, entries.skipped]
+        [selection.entries, entries.restored, entries.skipped]
     }
 
     /// Sets or removes an entry of a folder, or of the server.
@@ -107,21 +112,21 @@ impl Fixture {
 
     async fn get(&self, folder: Option<&str>, key: &str) -> Option<String> {
         let list = self.ann.list(Freshness::Latest).await.unwrap();
-        let id = folder.map(|folder| list.named(folder).unwrap().id);
+        let id = folder.map(|folder| list.by_name(folder).unwrap().id);
         let value = self.ann.entry_values(id, &[entry(key)]).await.unwrap().remove(0);
         value.map(|value| String::from_utf8(value.0).unwrap())
     }
 
     /// Lists the folders and their message counts, as in `A:2 A/B:0`. Omits empty default folders.
     async fn folders(&self) -> String {
-        let all = self.ann.list(Freshness::Latest).await.unwrap().mailboxes.into_iter();
-        let own = all.filter(|info| info.id > ARCHIVE || info.messages > 0);
-        let shown: Vec<_> = own.map(|info| format!("{}:{}", info.name, info.messages)).collect();
-        shown.join(" ")
+        let mailboxes = self.ann.list(Freshness::Latest).await.unwrap().mailboxes.into_iter();
+        let listed = mailboxes.filter(|info| info.id > ARCHIVE || info.messages > 0);
+        let descriptions: Vec<_> = listed.map(|info| format!("{}:{}", info.name, info.messages)).collect();
+        descriptions.join(" ")
     }
 }
 
-fn of(folder: &str) -> RestoreFilter {
+fn folder_filter(folder: &str) -> RestoreFilter {
     RestoreFilter {
         folders: vec![name(folder)],
         ..RestoreFilter::default()
@@ -132,7 +137,7 @@ fn entry(key: &str) -> EntryName {
     EntryName::new(format!("/private/{key}").as_bytes()).unwrap()
 }
 
-fn beside(top: &str) -> RestoreMode {
+fn separate_folder_mode(top: &str) -> RestoreMode {
     RestoreMode::Beside {
         top: top.to_owned(),
         lifetime_ms: 86_400_000,
@@ -141,34 +146,44 @@ fn beside(top: &str) -> RestoreMode {
 }
 
 /// Everything that a client can see of the first three messages of a folder.
-async fn seen(account: &Account, folder: &str) -> Vec<(String, Vec<u8>)> {
+async fn visible_messages(account: &Account, folder: &str) -> Vec<(String, Vec<u8>)> {
     let selected = account.mailbox(name(folder), Freshness::Latest).await.unwrap();
-    let mut all = Vec::new();
-    for one in account.details(selected.info.id, &span(1, 3), true).await.unwrap().0 {
-        let (hot, cold) = (&one.summary.hot, &one.cold);
+    let mut messages = Vec::new();
+    for item in account
+        .details(selected.info.id, &uid_range(1, 3), true)
+        .await
+        .unwrap()
+        .0
+    {
+        let (hot, cold) = (&item.summary.hot, &item.cold);
         let facts = (hot.flags, &hot.keywords, hot.date, cold.email, cold.thread);
-        let facts = format!("{facts:?} {:?} {:?}", selected.keywords, one.summary.structure);
-        all.push((
+        let facts = format!("{facts:?} {:?} {:?}", selected.keywords, item.summary.structure);
+        messages.push((
             facts,
-            account.read(&one, 0..u64::MAX).read_head(usize::MAX).await.unwrap(),
+            account.read(&item, 0..u64::MAX).read_head(usize::MAX).await.unwrap(),
         ));
     }
-    all
+    messages
 }
 
 #[tokio::test]
 async fn lost_folder_is_restored_intact_and_once_in_both_modes() {
     let scene = Fixture::new().await;
-    scene.lose_work().await;
+    scene.lose_work_folder().await;
     assert_eq!(
-        [scene.restore(&beside("R")).await, scene.restore(&beside("S")).await],
+        [
+            scene.restore(&separate_folder_mode("R")).await,
+            scene.restore(&separate_folder_mode("S")).await
+        ],
         [3, 0]
     );
     assert_eq!([scene.restore(&IN_PLACE).await, scene.restore(&IN_PLACE).await], [3, 0]);
     assert_eq!(scene.folders().await, "R:0 R/Work:3 R/Work/Old:0 Work:3 Work/Old:0");
-    let before = seen(&scene.past, "Work").await;
+    let expected_messages = visible_messages(&scene.past, "Work").await;
     assert!(
-        before.len() == 3 && seen(&scene.ann, "R/Work").await == before && seen(&scene.ann, "Work").await == before
+        expected_messages.len() == 3
+            && visible_messages(&scene.ann, "R/Work").await == expected_messages
+            && visible_messages(&scene.ann, "Work").await == expected_messages
     );
     let list = scene.ann.list(Freshness::Latest).await.unwrap();
     assert_eq!(
@@ -184,7 +199,7 @@ async fn in_place_follows_a_renamed_folder_and_leaves_moved_mail_where_it_is() {
     expunge(&scene.ann, scene.work, &[uid(2)]).await;
     scene.ann.delete(name("Work/Old")).await.unwrap();
     scene.ann.rename(name("Work"), name("Job")).await.unwrap();
-    let moved = scene.select(&of("Work"), &IN_PLACE).await.moved;
+    let moved = scene.select(&folder_filter("Work"), &IN_PLACE).await.moved;
     assert_eq!(Vec::from_iter(moved), [("Trash".to_owned(), 1)]);
     let blobs = scene.cluster.live_blobs(ONE);
     assert_eq!(scene.restore(&IN_PLACE).await, 1);
@@ -198,17 +213,20 @@ async fn in_place_follows_a_renamed_folder_and_leaves_moved_mail_where_it_is() {
 #[tokio::test]
 async fn filter_selects_single_messages_and_rejects_unknown_folders() {
     let scene = Fixture::new().await;
-    let second = RestoreFilter {
+    let second_only = RestoreFilter {
         subject: Some("NUMBER 2".to_owned()),
         ..RestoreFilter::default()
     };
-    let folders = scene.select(&second, &beside("Work")).await.folders;
-    let found: Vec<_> = folders
+    let folders = scene.select(&second_only, &separate_folder_mode("Work")).await.folders;
+    let selected: Vec<_> = folders
         .iter()
-        .map(|one| (one.into.as_str(), one.missing.messages))
+        .map(|one| (one.target.as_str(), one.missing.messages))
         .collect();
-    assert_eq!(found, [("Work (2)/Work", 1)]);
-    let unknown = scene.ann.select_to_restore(&scene.past, &of("Wor"), &IN_PLACE).await;
+    assert_eq!(selected, [("Work (2)/Work", 1)]);
+    let unknown = scene
+        .ann
+        .select_to_restore(&scene.past, &folder_filter("Wor"), &IN_PLACE)
+        .await;
     assert!(matches!(unknown, Err(RestoreError::NoSuchFolder(_))));
 }
 
@@ -216,12 +234,12 @@ async fn filter_selects_single_messages_and_rejects_unknown_folders() {
 async fn restore_leaves_capacity_for_ordinary_folders() {
     let mut scene = Fixture::new().await;
     for number in 0..MAILBOXES_MAX / 2 / 25 {
-        let deep = format!("{number}{}", "/a".repeat(24));
-        scene.ann.create(name(&deep)).await.unwrap();
+        let deep_name = format!("{number}{}", "/a".repeat(24));
+        scene.ann.create(name(&deep_name)).await.unwrap();
     }
     scene.past = scene.cluster.fork(ONE).mailstore().account(ANN, ONE);
-    let (all, mode) = (RestoreFilter::default(), beside("R"));
-    let refused = scene.ann.select_to_restore(&scene.past, &all, &mode).await;
+    let (full_filter, mode) = (RestoreFilter::default(), separate_folder_mode("R"));
+    let refused = scene.ann.select_to_restore(&scene.past, &full_filter, &mode).await;
     assert!(matches!(refused, Err(RestoreError::NearLimit("folders"))));
     assert_eq!(scene.restore(&mode).await, 3);
 }
@@ -229,29 +247,29 @@ async fn restore_leaves_capacity_for_ordinary_folders() {
 #[tokio::test]
 async fn in_place_restore_clears_the_deleted_flag() {
     let mut scene = Fixture::new().await;
-    let new = NewMessage {
+    let new_message = NewMessage {
         body: scene.cluster.body(&[ONE], &message(4)).await,
         flags: flags(SystemFlags::DELETED, &[]),
         date: DATE,
         pop3: None,
     };
-    scene.ann.append(scene.work, new).await.unwrap();
+    scene.ann.append(scene.work, new_message).await.unwrap();
     scene.past = scene.cluster.fork(ONE).mailstore().account(ANN, ONE);
-    scene.lose_work().await;
+    scene.lose_work_folder().await;
     scene.restore(&IN_PLACE).await;
-    let work = scene.ann.mailbox(name("Work"), Freshness::Latest).await.unwrap();
-    let (back, _) = scene.ann.details(work.info.id, &[uid(4)], false).await.unwrap();
-    assert_eq!(back[0].summary.hot.flags, SystemFlags::NONE);
+    let work_folder = scene.ann.mailbox(name("Work"), Freshness::Latest).await.unwrap();
+    let (restored, _) = scene.ann.details(work_folder.info.id, &[uid(4)], false).await.unwrap();
+    assert_eq!(restored[0].summary.hot.flags, SystemFlags::NONE);
 }
 
 #[tokio::test(start_paused = true)]
 async fn lost_reply_or_second_restore_creates_no_duplicates() {
     let scene = Fixture::new().await;
-    expunge(&scene.ann, scene.work, &span(1, 3)).await;
-    let selection = scene.select(&of("Work"), &IN_PLACE).await;
+    expunge(&scene.ann, scene.work, &uid_range(1, 3)).await;
+    let selection = scene.select(&folder_filter("Work"), &IN_PLACE).await;
     let lose_next = |step: crate::front::RestoreProgress| {
-        if step.done.messages == 0 {
-            scene.cluster.groups.plan(ONE, [Some(LostAnswer)]);
+        if step.restored.messages == 0 {
+            scene.cluster.groups.queue_faults(ONE, [Some(LostAnswer)]);
         }
     };
     scene
@@ -274,14 +292,14 @@ async fn body_missing_from_backup_is_reported_and_the_rest_is_restored() {
     scene.past = backup.mailstore().account(ANN, ONE);
     let (large, _) = scene.past.details(scene.work, &[uid(3)], false).await.unwrap();
     backup.replica(ONE, |replica| replica.blobs.remove(&large[0].body.pieces[1].blob.0));
-    scene.lose_work().await;
-    let (selection, mut lacking) = (scene.select(&of("Work"), &IN_PLACE).await, Vec::new());
-    let mut room = FreeSpace(u64::MAX);
-    let restore = scene.ann.restore(&scene.past, &selection, &mut room, |step| {
-        lacking.extend(step.missing_bodies)
+    scene.lose_work_folder().await;
+    let (selection, mut missing) = (scene.select(&folder_filter("Work"), &IN_PLACE).await, Vec::new());
+    let mut free_space = FreeSpace(u64::MAX);
+    let restore = scene.ann.restore(&scene.past, &selection, &mut free_space, |step| {
+        missing.extend(step.missing_bodies)
     });
     restore.await.unwrap();
-    assert_eq!(Vec::from_iter(lacking.iter().map(|one| one.summary.uid)), [uid(3)]);
+    assert_eq!(Vec::from_iter(missing.iter().map(|one| one.summary.uid)), [uid(3)]);
     assert_eq!(scene.folders().await, "Work:2 Work/Old:0");
     scene.cluster.assert_uploads_expire().await;
 }
@@ -295,37 +313,37 @@ async fn unreadable_message_is_found_among_many_and_restored_intact() {
     scene.cluster.replica(ONE, |replica| replica.blobs.remove(&blob));
     let first = scene.ann.find_unreadable((MailboxId(0), 0)).await.unwrap();
     let second = scene.ann.find_unreadable(first.next.unwrap()).await.unwrap();
-    let found = second.messages.iter().map(|(folder, one)| (folder.as_str(), one.uid));
+    let found = second.messages.iter().map(|(folder, item)| (folder.as_str(), item.uid));
     assert_eq!((first.messages.len(), second.next), (0, None));
     assert_eq!(Vec::from_iter(found), [("Work", uid(3))]);
 
-    let selection = scene.select(&of("Work"), &beside("R")).await;
+    let selection = scene.select(&folder_filter("Work"), &separate_folder_mode("R")).await;
     scene
         .ann
         .restore(&scene.past, &selection, &mut FreeSpace(u64::MAX), drop)
         .await
         .unwrap();
-    assert!(seen(&scene.ann, "R/Work").await == seen(&scene.past, "Work").await);
+    assert!(visible_messages(&scene.ann, "R/Work").await == visible_messages(&scene.past, "Work").await);
 }
 
 #[tokio::test]
 async fn restored_folders_use_no_quota_and_expire_unless_renamed() {
     let scene = Fixture::new().await;
-    scene.lose_work().await;
+    scene.lose_work_folder().await;
     scene.cluster.mailstore().set_retain_deleted(true);
     scene.ann.set_quota(Some(10_000)).await.unwrap();
-    scene.restore(&beside("R")).await;
+    scene.restore(&separate_folder_mode("R")).await;
     assert_eq!(scene.ann.quota(Freshness::Latest).await.unwrap().used_bytes, 0);
     scene.cluster.fill(&scene.ann, INBOX, 1, 1);
     scene.ann.rename(name("R/Work/Old"), name("Old")).await.unwrap();
-    for left in ["INBOX:1 Old:0 R:0 R/Work:3", "INBOX:1 Old:0"] {
+    for remaining_folders in ["INBOX:1 Old:0 R:0 R/Work:3", "INBOX:1 Old:0"] {
         scene.cluster.advance_time(ONE, DAY / 2);
         scene.cluster.sweep(ONE).await;
-        assert_eq!(scene.folders().await, left);
+        assert_eq!(scene.folders().await, remaining_folders);
     }
     assert_eq!(scene.cluster.live_blobs(ONE), 1);
 
-    scene.restore(&beside("R")).await;
+    scene.restore(&separate_folder_mode("R")).await;
     scene.ann.rename(name("R"), name("Mine")).await.unwrap();
     scene.cluster.advance_time(ONE, 2 * DAY);
     scene.cluster.sweep(ONE).await;
@@ -347,28 +365,32 @@ async fn restore_estimates_its_size_and_stops_when_out_of_space() {
         .await
         .unwrap();
     scene.past = scene.cluster.fork(ONE).mailstore().account(ANN, ONE);
-    let shared = scene.select(&of("Work"), &beside("R")).await;
+    let shared = scene.select(&folder_filter("Work"), &separate_folder_mode("R")).await;
     let bytes = scene.ann.bytes_to_restore(&scene.past, &shared).await.unwrap();
     assert_eq!(bytes, 3 * RESTORED_ROW_BYTES, "the group has the bodies");
 
-    scene.lose_work().await;
-    let selection = scene.select(&of("Work"), &IN_PLACE).await;
+    scene.lose_work_folder().await;
+    let selection = scene.select(&folder_filter("Work"), &IN_PLACE).await;
     let bytes = scene.ann.bytes_to_restore(&scene.past, &selection).await.unwrap();
     let rows = bytes - selection.amount().bytes;
     assert!(
         (3 * RESTORED_ROW_BYTES..6 * RESTORED_ROW_BYTES).contains(&rows),
         "{rows}"
     );
-    let mut room = FreeSpace(bytes - 1);
-    let stopped = scene.ann.restore(&scene.past, &selection, &mut room, drop).await;
+    let mut free_space = FreeSpace(bytes - 1);
+    let stopped = scene.ann.restore(&scene.past, &selection, &mut free_space, drop).await;
     assert!(matches!(stopped, Err(StoreError::NoSpace(text)) if text == "no room"));
     assert_eq!(scene.folders().await, "Work:2 Work/Old:0");
     assert_eq!(scene.cluster.live_blobs(ONE), 2, "no piece of the large one was sent");
 
-    room.0 += 1;
-    let rest = scene.select(&of("Work"), &IN_PLACE).await;
-    scene.ann.restore(&scene.past, &rest, &mut room, drop).await.unwrap();
-    assert_eq!((scene.folders().await.as_str(), room.0), ("Work:2 Work/Old:1", 0));
+    free_space.0 += 1;
+    let remaining_selection = scene.select(&folder_filter("Work"), &IN_PLACE).await;
+    scene
+        .ann
+        .restore(&scene.past, &remaining_selection, &mut free_space, drop)
+        .await
+        .unwrap();
+    assert_eq!((scene.folders().await.as_str(), free_space.0), ("Work:2 Work/Old:1", 0));
 }
 
 #[tokio::test]
@@ -381,26 +403,32 @@ async fn metadata_is_restored_without_overwriting_current_entries() {
     }
     scene.set(None, "b", Some("then")).await;
     scene.past = scene.cluster.fork(ONE).mailstore().account(ANN, ONE);
-    scene.lose_work().await;
+    scene.lose_work_folder().await;
     scene.set(None, "a", None).await;
     scene.set(None, "b", Some("today")).await;
     scene.set(Some("INBOX"), "a", Some("today")).await;
 
-    let all = RestoreFilter::default();
+    let full_filter = RestoreFilter::default();
     let search = RestoreFilter {
         subject: Some("number".to_owned()),
-        ..all.clone()
+        ..full_filter.clone()
     };
-    let given = RestoreFilter {
+    let explicit_filter = RestoreFilter {
         is_for_other_account: true,
-        ..all.clone()
+        ..full_filter.clone()
     };
     assert_eq!(scene.restore_entries(&search, &IN_PLACE).await, [0, 0, 0]);
-    assert_eq!(scene.restore_entries(&all, &beside("R")).await, [3, 3, 0]);
-    assert_eq!(scene.restore_entries(&of("Work"), &IN_PLACE).await, [1, 1, 0]);
-    assert_eq!(scene.restore_entries(&given, &IN_PLACE).await, [0, 0, 0]);
-    assert_eq!(scene.restore_entries(&all, &IN_PLACE).await, [1, 1, 0]);
-    assert_eq!(scene.restore_entries(&all, &IN_PLACE).await, [0, 0, 0]);
+    assert_eq!(
+        scene.restore_entries(&full_filter, &separate_folder_mode("R")).await,
+        [3, 3, 0]
+    );
+    assert_eq!(
+        scene.restore_entries(&folder_filter("Work"), &IN_PLACE).await,
+        [1, 1, 0]
+    );
+    assert_eq!(scene.restore_entries(&explicit_filter, &IN_PLACE).await, [0, 0, 0]);
+    assert_eq!(scene.restore_entries(&full_filter, &IN_PLACE).await, [1, 1, 0]);
+    assert_eq!(scene.restore_entries(&full_filter, &IN_PLACE).await, [0, 0, 0]);
     for (owner, key, value) in [
         (None, "a", "then"),
         (None, "b", "today"),
@@ -425,8 +453,10 @@ async fn restored_metadata_leaves_capacity_for_ordinary_entries() {
         scene.set(Some("Work"), &number.to_string(), Some(&value)).await;
     }
     scene.past = scene.cluster.fork(ONE).mailstore().account(ANN, ONE);
-    let [announced, done, left_out] = scene.restore_entries(&of("Work"), &beside("R")).await;
-    assert!(announced == count && done + left_out == count && done > count / 2 && left_out > count / 10);
+    let [announced, done, skipped] = scene
+        .restore_entries(&folder_filter("Work"), &separate_folder_mode("R"))
+        .await;
+    assert!(announced == count && done + skipped == count && done > count / 2 && skipped > count / 10);
     scene.set(None, "own", Some(&value)).await;
 }
 
@@ -454,12 +484,12 @@ async fn a_restore_into_an_empty_account_fills_every_restored_table() {
         let rows = cluster.replica(ONE, |replica| replica.rows()).into_iter();
         rows.filter(|(key, _)| key[0] == table.prefix()).count()
     };
-    let old = scene.cluster;
-    scene.past = old.mailstore().account(ANN, ONE);
+    let old_cluster = scene.cluster;
+    scene.past = old_cluster.mailstore().account(ANN, ONE);
     (scene.cluster, scene.ann) = Cluster::with_account(ANN).await;
     scene.restore_entries(&RestoreFilter::default(), &IN_PLACE).await;
     for table in AccountTable::ALL.iter().copied().filter(|table| is_restored(*table)) {
-        let expected = count_rows(&old, table);
+        let expected = count_rows(&old_cluster, table);
         assert!(expected > 0, "this test puts no row into {table:?}");
         assert_eq!(count_rows(&scene.cluster, table), expected, "{table:?}");
     }

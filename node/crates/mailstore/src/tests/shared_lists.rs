@@ -13,10 +13,10 @@ use replication::{Applied, CheckedPiece, Command, Feed, GroupClient, ProposeErro
 
 use crate::command::{ResumeAfterRecovery, StoreMode, Sweep};
 use crate::front::{Account, Expunges, Freshness, MailboxView, Mailstore, MessageList, SelectMode, Update, ViewEntry};
-use crate::limits::{PAGE_ROWS, READ_WITHIN, TOMBSTONE_MS};
+use crate::limits::{PAGE_ROWS, READ_TIMEOUT, TOMBSTONE_TTL_MS};
 use crate::record::KeywordBits;
 use crate::state::INBOX;
-use crate::testing::{ANN, Cluster, Fault, MailReplica, ONE, flags, span};
+use crate::testing::{ANN, Cluster, Fault, MailReplica, ONE, flags, uid_range};
 
 /// Groups whose query replies are delayed and reordered.
 struct DelayedGroups(Arc<dyn GroupClient>, Mutex<StdRng>);
@@ -29,10 +29,10 @@ impl GroupClient for DelayedGroups {
         request: Bytes,
         within: Duration,
     ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
-        let turns = 1 << self.1.lock().unwrap().random_range(0..5);
+        let yield_count = 1 << self.1.lock().unwrap().random_range(0..5);
         Box::pin(async move {
             let reply = self.0.query(group, at_least, request, within).await;
-            for _ in 0..turns {
+            for _ in 0..yield_count {
                 tokio::task::yield_now().await;
             }
             reply
@@ -73,11 +73,11 @@ impl GroupClient for DelayedGroups {
 async fn inbox(messages: usize, seed: u64) -> (Cluster, Account) {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     cluster.fill(&ann, INBOX, messages, 2);
-    let distant = DelayedGroups(cluster.groups.clone(), Mutex::new(StdRng::seed_from_u64(seed)));
-    (cluster, Mailstore::new(Arc::new(distant)).account(ANN, ONE))
+    let delayed_groups = DelayedGroups(cluster.groups.clone(), Mutex::new(StdRng::seed_from_u64(seed)));
+    (cluster, Mailstore::new(Arc::new(delayed_groups)).account(ANN, ONE))
 }
 
-async fn mark(account: &Account, uids: &[Uid], system: SystemFlags) {
+async fn add_flags(account: &Account, uids: &[Uid], system: SystemFlags) {
     account
         .store_flags(INBOX, uids, StoreMode::Add, &system.into())
         .await
@@ -85,7 +85,7 @@ async fn mark(account: &Account, uids: &[Uid], system: SystemFlags) {
 }
 
 async fn delete(account: &Account, uids: &[Uid]) {
-    mark(account, uids, SystemFlags::DELETED).await;
+    add_flags(account, uids, SystemFlags::DELETED).await;
     account.expunge(INBOX, uids).await.unwrap();
 }
 
@@ -96,18 +96,18 @@ fn message(entry: ViewEntry<'_>) -> Message {
 }
 
 /// The messages that the group holds, read without a shared list.
-async fn stored(account: &Account) -> Vec<Message> {
-    let (mut all, mut from) = (Vec::new(), Some(0));
+async fn stored_messages(account: &Account) -> Vec<Message> {
+    let (mut messages, mut from) = (Vec::new(), Some(0));
     while let Some(at) = from {
         let page = account.hot_page(INBOX, at, u32::MAX).await.unwrap();
-        all.extend(
+        messages.extend(
             page.messages()
                 .map(Result::unwrap)
                 .map(|(uid, hot)| (uid, hot.flags, hot.keywords)),
         );
         from = page.next;
     }
-    all
+    messages
 }
 
 /// A model client whose state comes only from updates.
@@ -187,18 +187,20 @@ async fn change_at_random(cluster: &Cluster, mut rng: StdRng) {
     for step in 0..60 {
         let next = ann.mailbox(INBOX, Freshness::Seen).await.unwrap().info.uid_next as u32;
         let first = next - rng.random_range(1..10);
-        let uids = span(first, first + rng.random_range(0..4));
+        let uids = uid_range(first, first + rng.random_range(0..4));
         match rng.random_range(0..10) {
             0..3 => cluster.fill(&ann, INBOX, uids.len(), 2),
             3..6 => {
-                let new = flags(SystemFlags::SEEN, &[&format!("k{}", step / 2)]);
-                ann.store_flags(INBOX, &uids, StoreMode::Replace, &new).await.unwrap();
+                let new_flags = flags(SystemFlags::SEEN, &[&format!("k{}", step / 2)]);
+                ann.store_flags(INBOX, &uids, StoreMode::Replace, &new_flags)
+                    .await
+                    .unwrap();
             }
             6..9 => delete(&ann, &uids).await,
             _ => {
                 // The first sweep frees bodies, and the second removes tombstones.
                 for _ in 0..2 {
-                    cluster.advance_time(ONE, Duration::from_millis(2 * TOMBSTONE_MS));
+                    cluster.advance_time(ONE, Duration::from_millis(2 * TOMBSTONE_TTL_MS));
                     cluster.replica(ONE, |replica| replica.apply(Sweep, None).unwrap());
                 }
             }
@@ -226,12 +228,12 @@ async fn clients_stay_consistent_under_concurrent_changes() {
     for seed in 0..60 {
         println!("seed {seed}");
         let (cluster, ann) = inbox(10, seed).await;
-        let dice = |who: u64| StdRng::seed_from_u64(10 * seed + who);
-        let clients = join_all((1..5).map(|who| sync_at_random(&ann, dice(who))));
-        let (mut clients, ()) = tokio::join!(clients, change_at_random(&cluster, dice(0)));
+        let rng_for = |client_number: u64| StdRng::seed_from_u64(10 * seed + client_number);
+        let clients = join_all((1..5).map(|client_number| sync_at_random(&ann, rng_for(client_number))));
+        let (mut clients, ()) = tokio::join!(clients, change_at_random(&cluster, rng_for(0)));
         for client in &mut clients {
             client.sync(Expunges::HoldBack).await;
-            let stored = stored(&ann).await;
+            let stored = stored_messages(&ann).await;
             assert!(
                 client
                     .messages
@@ -255,33 +257,36 @@ async fn sessions_share_the_memory_of_one_list_across_changes() {
     let (cluster, ann) = inbox(MESSAGES, 0).await;
     let bytes = |clients: &[Client]| MessageList::bytes_of(clients.iter().map(|client| client.view.entries()));
     let mut clients = join_all((0..SESSIONS).map(|_| Client::select(&ann))).await;
-    let one = bytes(&clients[..1]);
-    assert_eq!(bytes(&clients), one);
+    let single_client_bytes = bytes(&clients[..1]);
+    assert_eq!(bytes(&clients), single_client_bytes);
     let pages = cluster.groups.total().queries as usize - SESSIONS;
     assert!(pages <= 3, "one session reads the mailbox, not each: {pages}");
 
-    let all = span(1, MESSAGES as u32);
-    mark(&ann, &all, SystemFlags::SEEN).await;
+    let all_uids = uid_range(1, MESSAGES as u32);
+    add_flags(&ann, &all_uids, SystemFlags::SEEN).await;
     join_all(clients[1..].iter_mut().map(|client| client.sync(Expunges::Report))).await;
-    assert!(bytes(&clients[1..]) <= one);
-    assert!(bytes(&clients) < one + one / 4, "a silent session keeps only its flags");
+    assert!(bytes(&clients[1..]) <= single_client_bytes);
+    assert!(
+        bytes(&clients) < single_client_bytes + single_client_bytes / 4,
+        "a silent session keeps only its flags"
+    );
 
-    delete(&ann, &all[..1]).await;
-    mark(&ann, &all, SystemFlags::FLAGGED).await;
+    delete(&ann, &all_uids[..1]).await;
+    add_flags(&ann, &all_uids, SystemFlags::FLAGGED).await;
     join_all(clients.iter_mut().map(|client| client.sync(Expunges::HoldBack))).await;
     assert!(
-        bytes(&clients) < one + one / 4,
+        bytes(&clients) < single_client_bytes + single_client_bytes / 4,
         "only the chunk with the expunge is not shared"
     );
     join_all(clients.iter_mut().map(|client| client.sync(Expunges::Report))).await;
-    assert!(bytes(&clients) <= one);
-    assert!(clients[0].messages == stored(&ann).await);
+    assert!(bytes(&clients) <= single_client_bytes);
+    assert!(clients[0].messages == stored_messages(&ann).await);
 }
 
 #[tokio::test]
 async fn a_message_whose_expunge_was_lost_shifts_no_sequence_number() {
     let ((cluster, ann), (behind, _)) = (inbox(3, 0).await, inbox(3, 0).await);
-    delete(&ann, &span(2, 2)).await;
+    delete(&ann, &uid_range(2, 2)).await;
     let mut client = Client::select(&ann).await;
     cluster.replica(ONE, |replica| {
         let applied = replica.applied;
@@ -289,9 +294,9 @@ async fn a_message_whose_expunge_was_lost_shifts_no_sequence_number() {
         replica.applied = applied;
         replica.apply(ResumeAfterRecovery, None).unwrap();
     });
-    mark(&ann, &span(1, 3), SystemFlags::SEEN).await;
+    add_flags(&ann, &uid_range(1, 3), SystemFlags::SEEN).await;
     client.sync(Expunges::Report).await;
-    let mut stored = stored(&ann).await;
+    let mut stored = stored_messages(&ann).await;
     assert_eq!(Client::select(&ann).await.messages, stored);
     stored.remove(1);
     assert_eq!(client.messages, stored);
@@ -312,20 +317,20 @@ async fn waiting_sessions_share_a_load_failure_but_not_a_cancellation() {
     cluster.groups.set(ONE, Fault::Unreadable);
     drop(first);
     for select in [second, third] {
-        assert!(tokio::time::timeout(READ_WITHIN, select).await.unwrap().is_err());
+        assert!(tokio::time::timeout(READ_TIMEOUT, select).await.unwrap().is_err());
     }
     assert_eq!(cluster.groups.total().refused_reads, 1);
-    cluster.groups.heal();
+    cluster.groups.clear_faults();
     assert_eq!(Client::select(&ann).await.messages.len(), 3);
 }
 
 #[tokio::test]
 async fn resync_reports_an_expunge_that_happens_during_the_load() {
     let (cluster, ann) = inbox(3, 0).await;
-    let elsewhere = cluster.other_node().account(ANN, ONE);
+    let ann_on_other_node = cluster.other_node().account(ANN, ONE);
     let second = [Uid::new(2).unwrap()];
-    mark(&elsewhere, &second, SystemFlags::DELETED).await;
-    let kept = elsewhere
+    add_flags(&ann_on_other_node, &second, SystemFlags::DELETED).await;
+    let kept = ann_on_other_node
         .select(INBOX, SelectMode::ReadOnly)
         .await
         .unwrap()
@@ -333,7 +338,7 @@ async fn resync_reports_an_expunge_that_happens_during_the_load() {
     // SELECT has read the mailbox's row, and not yet its messages.
     let mut select = Box::pin(ann.select(INBOX, SelectMode::ReadOnly));
     assert!(select.as_mut().now_or_never().is_none());
-    elsewhere.expunge(INBOX, &second).await.unwrap();
+    ann_on_other_node.expunge(INBOX, &second).await.unwrap();
     let view = select.await.unwrap();
     assert_eq!(view.exists(), 2);
     assert!(view.resync(kept).await.unwrap().vanished.iter().eq(second));

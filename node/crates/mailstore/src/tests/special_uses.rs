@@ -25,14 +25,14 @@ async fn rename(account: &Account, from: &str, to: &str) {
 async fn unassigned_special_use_goes_to_the_best_matching_name() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     rename(&ann, "Sent", "Sent 2025").await;
-    for (made, expected) in [
+    for (created, expected) in [
         ("Work/Sent", ""),
         ("INBOX/Sent", "INBOX/Sent"),
         ("Éléments envoyés", "Éléments envoyés"),
         ("Sent Items", "Éléments envoyés"),
     ] {
-        ann.create(name(made)).await.unwrap();
-        assert_eq!(holder(&ann, Sent).await, expected, "{made}");
+        ann.create(name(created)).await.unwrap();
+        assert_eq!(holder(&ann, Sent).await, expected, "{created}");
     }
     rename(&ann, "Sent Items", "Sent").await;
     assert_eq!(holder(&ann, Sent).await, "Sent");
@@ -67,8 +67,11 @@ async fn assigned_special_use_survives_rename_except_below_trash() {
     assert_eq!(holder(&ann, Archive).await, "", "nobody archives into Trash by a name");
     ann.delete(name("Archive")).await.unwrap();
     assert_eq!(holder(&ann, Trash).await, "Trash");
-    for (special, unfit) in [(Trash, "INBOX"), (Junk, "INBOX")] {
-        let error = ann.assign_special_use(special, Some(name(unfit))).await.unwrap_err();
+    for (special, ineligible) in [(Trash, "INBOX"), (Junk, "INBOX")] {
+        let error = ann
+            .assign_special_use(special, Some(name(ineligible)))
+            .await
+            .unwrap_err();
         assert_eq!(error.rejection(), Some(Rejection::UnfitForUse));
     }
     cluster.check(ONE, &[ANN]);
@@ -100,8 +103,11 @@ async fn m06_rename_moves_the_subscriptions_of_all_descendants() {
     }
     rename(&ann, "a", "new").await;
     rename(&ann, "INBOX", "old").await;
-    let all = ann.list(Freshness::Latest).await.unwrap().subscriptions;
-    assert_eq!(all[2], "INBOX");
-    assert_eq!(all[6..], ["a b", &longest, "ab", "new", "new/hidden/c", "old"]);
+    let subscribed_names = ann.list(Freshness::Latest).await.unwrap().subscriptions;
+    assert_eq!(subscribed_names[2], "INBOX");
+    assert_eq!(
+        subscribed_names[6..],
+        ["a b", &longest, "ab", "new", "new/hidden/c", "old"]
+    );
     cluster.check(ONE, &[ANN]);
 }

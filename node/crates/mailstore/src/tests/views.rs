@@ -11,13 +11,13 @@ use crate::testing::{ANN, Cluster, DATE, MailReplica, ONE, flags, message, name,
 async fn append(cluster: &Cluster, account: &Account, number: u64) {
     let inbox = account.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
     let body = cluster.body(&[ONE], &message(number)).await;
-    let new = NewMessage {
+    let new_message = NewMessage {
         body,
         flags: flags(SystemFlags::NONE, &[]),
         date: DATE,
         pop3: None,
     };
-    account.append(inbox, new).await.unwrap();
+    account.append(inbox, new_message).await.unwrap();
 }
 
 async fn select(account: &Account, mode: SelectMode) -> MailboxView {
@@ -51,8 +51,8 @@ async fn session_receives_changes_made_on_another_node() {
     for number in 1..=4 {
         append(&cluster, &ann, number).await;
     }
-    let elsewhere = cluster.other_node().account(ANN, ONE);
-    let mut view = select(&elsewhere, SelectMode::ReadOnly).await;
+    let ann_on_other_node = cluster.other_node().account(ANN, ONE);
+    let mut view = select(&ann_on_other_node, SelectMode::ReadOnly).await;
     assert_eq!((view.exists(), view.first_unseen()), (4, Some(seq(1))));
     delete(&ann, &view, &[2, 3]).await;
     append(&cluster, &ann, 5).await;
@@ -92,9 +92,13 @@ async fn m11_expunges_are_held_back_while_sequence_numbers_are_in_use() {
     let mut view = select(&ann, SelectMode::ReadWrite).await;
     delete(&ann, &view, &[1]).await;
     append(&cluster, &ann, 4).await;
-    let during = view.sync(Freshness::Latest, Expunges::HoldBack).await.unwrap();
-    assert!(!during.iter().any(|update| matches!(update, Update::Expunged(_))));
-    assert!(during.iter().any(|update| update == Update::Exists(4)));
+    let held_back_updates = view.sync(Freshness::Latest, Expunges::HoldBack).await.unwrap();
+    assert!(
+        !held_back_updates
+            .iter()
+            .any(|update| matches!(update, Update::Expunged(_)))
+    );
+    assert!(held_back_updates.iter().any(|update| update == Update::Exists(4)));
     assert!(view.is_held_back(uid(1)));
     let entry = view.entry(seq(1)).unwrap();
     let (details, _) = ann.details(view.mailbox(), &[entry.uid], false).await.unwrap();
@@ -116,11 +120,11 @@ async fn m08_a_message_is_recent_in_one_session_of_the_cluster() {
     for number in 1..=2 {
         append(&cluster, &ann, number).await;
     }
-    let elsewhere = cluster.other_node().account(ANN, ONE);
-    let looks = select(&elsewhere, SelectMode::ReadOnly).await;
-    assert_eq!(looks.recent(), 2, "EXAMINE shows them");
+    let ann_on_other_node = cluster.other_node().account(ANN, ONE);
+    let read_only_view = select(&ann_on_other_node, SelectMode::ReadOnly).await;
+    assert_eq!(read_only_view.recent(), 2, "EXAMINE shows them");
     let (mut first, mut second) = tokio::join!(async { select(&ann, SelectMode::ReadWrite).await }, async {
-        select(&elsewhere, SelectMode::ReadWrite).await
+        select(&ann_on_other_node, SelectMode::ReadWrite).await
     });
     assert_eq!(first.recent() + second.recent(), 2);
     append(&cluster, &ann, 3).await;
@@ -135,7 +139,7 @@ async fn m08_a_message_is_recent_in_one_session_of_the_cluster() {
 async fn m08_select_succeeds_when_the_recent_claim_fails() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     append(&cluster, &ann, 1).await;
-    cluster.groups.plan(ONE, [Some(crate::testing::Fault::NotDone)]);
+    cluster.groups.queue_faults(ONE, [Some(crate::testing::Fault::NotDone)]);
     let view = select(&ann, SelectMode::ReadWrite).await;
     assert_eq!((view.exists(), view.recent()), (1, 0));
     assert_eq!(
@@ -143,11 +147,11 @@ async fn m08_select_succeeds_when_the_recent_claim_fails() {
         1,
         "left to the next one"
     );
-    let before = cluster.groups.counts(ONE).proposals;
+    let proposals_before = cluster.groups.counts(ONE).proposals;
     select(&ann, SelectMode::ReadWrite).await;
     assert_eq!(
         cluster.groups.counts(ONE).proposals,
-        before,
+        proposals_before,
         "with nothing recent, nothing is proposed"
     );
     cluster.check(ONE, &[ANN]);
@@ -167,9 +171,9 @@ async fn sync_of_a_deleted_mailbox_returns_an_error() {
 #[tokio::test]
 async fn the_feed_names_the_mailboxes_that_changed() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
-    let elsewhere = cluster.other_node().account(ANN, ONE);
-    let mut view = select(&elsewhere, SelectMode::ReadWrite).await;
-    let mut feed = elsewhere.follow();
+    let ann_on_other_node = cluster.other_node().account(ANN, ONE);
+    let mut view = select(&ann_on_other_node, SelectMode::ReadWrite).await;
+    let mut feed = ann_on_other_node.subscribe_changes();
     assert_eq!(feed.try_next(), None);
     append(&cluster, &ann, 1).await;
     let Some(FeedNotification::Changed(event)) = feed.next().await else {

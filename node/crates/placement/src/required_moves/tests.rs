@@ -11,7 +11,7 @@ use crate::{ReplicaPlace, is_complete_group};
 fn newly_bootstrapped_cluster_needs_no_moves() {
     for nodes in 1..=7 {
         for shelves in 1..=4 {
-            let mut world = World::of(&vec![shelves; nodes]);
+            let mut world = World::with_shelves(&vec![shelves; nodes]);
             assert_eq!(world.settle(), 0, "{nodes} nodes with {shelves} shelves each");
         }
     }
@@ -19,7 +19,7 @@ fn newly_bootstrapped_cluster_needs_no_moves() {
 
 #[test]
 fn drained_shelf_is_emptied_and_refilled_after_the_drain() {
-    let mut world = World::of(&[2, 2, 2]);
+    let mut world = World::with_shelves(&[2, 2, 2]);
     let drained = shelf_id(1, 0);
     let share = world.groups_on(drained).len();
     world.uses.insert(drained, ShelfUse::Drained);
@@ -32,16 +32,16 @@ fn drained_shelf_is_emptied_and_refilled_after_the_drain() {
 
 #[test]
 fn unavailable_replicas_move_only_to_equally_safe_shelves() {
-    let mut world = World::of(&[2, 2, 2]);
+    let mut world = World::with_shelves(&[2, 2, 2]);
     // The other shelf of the same node is equally safe. A shelf of another node that already has a replica is less safe.
     world.uses.insert(shelf_id(0, 0), ShelfUse::Away);
     world.settle();
     assert_eq!((world.groups_on(shelf_id(0, 0)).len(), world.shared_nodes()), (0, 0));
-    let left = world.groups_on(shelf_id(0, 1));
+    let remaining_groups = world.groups_on(shelf_id(0, 1));
     world.uses.insert(shelf_id(0, 1), ShelfUse::Away);
-    assert_eq!((world.settle(), world.groups_on(shelf_id(0, 1))), (0, left));
+    assert_eq!((world.settle(), world.groups_on(shelf_id(0, 1))), (0, remaining_groups));
     // A fourth node can take all the replicas.
-    let mut world = World::of(&[1, 1, 1, 1]);
+    let mut world = World::with_shelves(&[1, 1, 1, 1]);
     world.uses.insert(shelf_id(0, 0), ShelfUse::Away);
     world.settle();
     let system = BTreeSet::from([GroupId::SYSTEM]);
@@ -50,25 +50,28 @@ fn unavailable_replicas_move_only_to_equally_safe_shelves() {
 
 #[test]
 fn a_shelf_that_fills_up_loses_one_replica_at_a_time() {
-    let mut world = World::of(&[2, 2, 2]);
+    let mut world = World::with_shelves(&[2, 2, 2]);
     world.uses.insert(shelf_id(0, 0), ShelfUse::Filling);
     let plan = world.required_moves();
     assert_eq!((plan.moves.len(), plan.unplaceable.len()), (1, 0));
-    let found = plan.moves[0];
-    assert_eq!((found.reason, found.to), (MoveReason::Filling, shelf_id(0, 1)));
+    let first_move = plan.moves[0];
+    assert_eq!(
+        (first_move.reason, first_move.to),
+        (MoveReason::Filling, shelf_id(0, 1))
+    );
     // The move is in progress.
-    world.groups.get_mut(&found.from.group).unwrap().push(Assignment {
+    world.groups.get_mut(&first_move.from.group).unwrap().push(Assignment {
         replica: ReplicaId(999),
-        succeeds: Some(found.from.replica),
+        succeeds: Some(first_move.from.replica),
         stage: Stage::Joining,
-        ..found.from
+        ..first_move.from
     });
     assert_eq!(world.required_moves(), Plan::default());
 }
 
 #[test]
 fn successor_on_a_full_shelf_is_replanned_if_a_better_shelf_exists() {
-    let mut world = World::of(&[2, 2, 2]);
+    let mut world = World::with_shelves(&[2, 2, 2]);
     let lost = &mut world.groups.get_mut(&GroupId(1)).unwrap()[0];
     lost.retired = true;
     let lost = *lost;
@@ -79,12 +82,12 @@ fn successor_on_a_full_shelf_is_replanned_if_a_better_shelf_exists() {
             .find(|spot| spot.shelf == shelf)
             .map(|spot| spot.node)
     };
-    let beside = |spot: &&ShelfSite| Some(spot.node) == on_node(lost.place.shelf) && spot.shelf != lost.place.shelf;
-    let full = world.sites.iter().find(beside).expect("each node has two").shelf;
-    let arriving = Assignment {
+    let is_sibling = |spot: &&ShelfSite| Some(spot.node) == on_node(lost.place.shelf) && spot.shelf != lost.place.shelf;
+    let full_shelf = world.sites.iter().find(is_sibling).expect("each node has two").shelf;
+    let successor = Assignment {
         replica: ReplicaId(999),
         place: ReplicaPlace {
-            shelf: full,
+            shelf: full_shelf,
             ..lost.place
         },
         retired: false,
@@ -92,36 +95,36 @@ fn successor_on_a_full_shelf_is_replanned_if_a_better_shelf_exists() {
         stage: Stage::Joining,
         ..lost
     };
-    world.groups.get_mut(&GroupId(1)).unwrap().push(arriving);
-    world.uses.insert(full, ShelfUse::Filling);
-    assert!(world.view().would_go_elsewhere(&arriving));
+    world.groups.get_mut(&GroupId(1)).unwrap().push(successor);
+    world.uses.insert(full_shelf, ShelfUse::Filling);
+    assert!(world.view().would_go_elsewhere(&successor));
     // The successor would be placed on the same shelf and fill it again.
     world.uses.insert(lost.place.shelf, ShelfUse::Closed);
-    assert!(!world.view().would_go_elsewhere(&arriving));
+    assert!(!world.view().would_go_elsewhere(&successor));
 }
 
 #[test]
 fn recently_full_shelf_accepts_only_required_moves() {
-    let mut world = World::of(&[2, 2, 2]);
-    let (was_filling, beside) = (shelf_id(0, 0), shelf_id(0, 1));
+    let mut world = World::with_shelves(&[2, 2, 2]);
+    let (was_filling, sibling_shelf) = (shelf_id(0, 0), shelf_id(0, 1));
     world.uses.insert(was_filling, ShelfUse::Drained);
     world.settle();
     world.uses.insert(was_filling, ShelfUse::WasFilling);
-    for how in [ShelfUse::Open, ShelfUse::Filling] {
-        world.uses.insert(beside, how);
+    for shelf_use in [ShelfUse::Open, ShelfUse::Filling] {
+        world.uses.insert(sibling_shelf, shelf_use);
         world.settle();
-        assert!(world.groups_on(was_filling).is_empty(), "{how:?}");
+        assert!(world.groups_on(was_filling).is_empty(), "{shelf_use:?}");
     }
     // The shelf's node no longer has another usable shelf.
-    world.uses.insert(beside, ShelfUse::Drained);
+    world.uses.insert(sibling_shelf, ShelfUse::Drained);
     world.settle();
-    assert_eq!((world.groups_on(beside).len(), world.shared_nodes()), (0, 0));
+    assert_eq!((world.groups_on(sibling_shelf).len(), world.shared_nodes()), (0, 0));
     assert!(!world.groups_on(was_filling).is_empty());
 }
 
 #[test]
 fn lost_replica_prefers_a_node_on_probation_to_sharing_a_node() {
-    let mut world = World::of(&[2, 2, 2]);
+    let mut world = World::with_shelves(&[2, 2, 2]);
     let lost = |row: &&mut Assignment| row.place.shelf == shelf_id(0, 0);
     let rows = world.groups.values_mut().flatten();
     rows.filter(lost).for_each(|row| row.retired = true);
@@ -136,7 +139,7 @@ fn lost_replica_prefers_a_node_on_probation_to_sharing_a_node() {
 
 #[test]
 fn a_lost_replica_waits_for_its_own_shelf_and_no_longer() {
-    let mut world = World::of(&[1, 1, 1, 1]);
+    let mut world = World::with_shelves(&[1, 1, 1, 1]);
     let lost = &mut world.groups.get_mut(&GroupId(1)).unwrap()[0];
     lost.retired = true;
     let lost = *lost;
@@ -150,7 +153,7 @@ fn a_lost_replica_waits_for_its_own_shelf_and_no_longer() {
 
 #[test]
 fn lost_replicas_share_a_node_as_last_resort_and_moves_are_throttled() {
-    let mut world = World::of(&[2, 2, 2]);
+    let mut world = World::with_shelves(&[2, 2, 2]);
     let lost = |row: &&mut Assignment| row.place.node == NodeId([0; 16]);
     let rows = world.groups.values_mut().flatten();
     rows.filter(lost).for_each(|row| row.retired = true);
@@ -158,7 +161,7 @@ fn lost_replicas_share_a_node_as_last_resort_and_moves_are_throttled() {
         world.uses.insert(shelf_id(0, shelf), ShelfUse::Closed);
     }
     let moves = world.required_moves().moves;
-    assert_eq!(moves.len(), 4 * ARRIVING_PER_SHELF_MAX);
+    assert_eq!(moves.len(), 4 * INCOMING_PER_SHELF_MAX);
     world.settle();
     assert!(world.groups.iter().all(|(group, rows)| is_complete_group(rows, *group)));
     // Once the node is back, it gets its share of replicas.
@@ -167,22 +170,22 @@ fn lost_replicas_share_a_node_as_last_resort_and_moves_are_throttled() {
     }
     world.settle();
     assert_eq!(world.shared_nodes(), 0);
-    let mut alone = World::of(&[1, 1, 1]);
-    let lost = &mut alone.groups.get_mut(&GroupId(1)).unwrap()[0];
+    let mut small_world = World::with_shelves(&[1, 1, 1]);
+    let lost = &mut small_world.groups.get_mut(&GroupId(1)).unwrap()[0];
     lost.retired = true;
     let lost = *lost;
-    alone.uses.insert(lost.place.shelf, ShelfUse::Closed);
-    assert_eq!(alone.required_moves().unplaceable, [lost]);
+    small_world.uses.insert(lost.place.shelf, ShelfUse::Closed);
+    assert_eq!(small_world.required_moves().unplaceable, [lost]);
 }
 
 #[test]
 fn a_drain_waits_for_a_shelf_that_is_as_safe_unless_risk_is_accepted() {
-    let mut world = World::of(&[2, 2, 2]);
-    let (drained, beside) = (shelf_id(2, 0), shelf_id(2, 1));
+    let mut world = World::with_shelves(&[2, 2, 2]);
+    let (drained, sibling_shelf) = (shelf_id(2, 0), shelf_id(2, 1));
     let share = world.groups_on(drained).len();
     world
         .uses
-        .extend([(drained, ShelfUse::Drained), (beside, ShelfUse::Closed)]);
+        .extend([(drained, ShelfUse::Drained), (sibling_shelf, ShelfUse::Closed)]);
     let plan = world.required_moves();
     assert_eq!((plan.moves.len(), plan.unplaceable.len()), (0, share));
     world.uses.insert(drained, ShelfUse::DrainedAtAnyRisk);
@@ -191,14 +194,14 @@ fn a_drain_waits_for_a_shelf_that_is_as_safe_unless_risk_is_accepted() {
     // The node is available again. Its groups are made safe at once, before another drain continues.
     world
         .uses
-        .extend([(beside, ShelfUse::Open), (shelf_id(0, 0), ShelfUse::Drained)]);
+        .extend([(sibling_shelf, ShelfUse::Open), (shelf_id(0, 0), ShelfUse::Drained)]);
     let moves = world.required_moves().moves;
-    let first = moves[..ARRIVING_PER_SHELF_MAX]
+    let first = moves[..INCOMING_PER_SHELF_MAX]
         .iter()
         .map(|found| (found.reason, found.to));
     assert_eq!(
         Vec::from_iter(first),
-        [(MoveReason::Crowded, beside); ARRIVING_PER_SHELF_MAX]
+        [(MoveReason::Crowded, sibling_shelf); INCOMING_PER_SHELF_MAX]
     );
     world.settle();
     assert_eq!(world.shared_nodes(), 0);
@@ -206,7 +209,7 @@ fn a_drain_waits_for_a_shelf_that_is_as_safe_unless_risk_is_accepted() {
 
 #[test]
 fn system_group_voter_may_move_to_a_node_with_a_learner() {
-    let mut world = World::of(&[2, 2, 2, 2]);
+    let mut world = World::with_shelves(&[2, 2, 2, 2]);
     world
         .uses
         .extend([0, 1].map(|shelf| (shelf_id(0, shelf), ShelfUse::Drained)));
@@ -225,7 +228,7 @@ proptest! {
         shelves in prop::collection::vec(1_u8..4, 3..7),
         changes in prop::collection::vec((0_usize..99, 0_usize..6), 0..12),
     ) {
-        let mut world = World::of(&shelves);
+        let mut world = World::with_shelves(&shelves);
         let members = world.rows().count();
         for (which, how) in changes {
             let shelf = world.sites[which % world.sites.len()].shelf;

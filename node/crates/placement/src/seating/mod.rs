@@ -36,11 +36,11 @@ pub struct SeatGoal {
 impl SeatGoal {
     /// Fills this goal's missing counts from `previous`.
     #[must_use]
-    pub fn or(self, before: Self) -> Self {
+    pub fn or(self, previous: Self) -> Self {
         Self {
-            replicas: self.replicas.or(before.replicas),
-            directory: self.directory.or(before.directory),
-            groups: self.groups.or(before.groups),
+            replicas: self.replicas.or(previous.replicas),
+            directory: self.directory.or(previous.directory),
+            groups: self.groups.or(previous.groups),
         }
     }
 

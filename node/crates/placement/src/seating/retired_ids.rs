@@ -22,8 +22,8 @@ impl RetiredReplicaIds {
     /// Whether the set contains this id.
     #[must_use]
     pub fn contains(&self, replica: ReplicaId) -> bool {
-        let before = self.0.range(..=replica.0).next_back();
-        before.is_some_and(|(_, last)| replica.0 <= *last)
+        let preceding_run = self.0.range(..=replica.0).next_back();
+        preceding_run.is_some_and(|(_, last)| replica.0 <= *last)
     }
 
     /// Maps the first id of each run to its last id.
@@ -45,10 +45,10 @@ impl RetiredReplicaIds {
 
     /// The cleanup steps for replicas in this set that a shelf still holds.
     pub fn local_steps(&self, on_shelf: &[StoredReplica]) -> impl Iterator<Item = LocalStep> {
-        let left = on_shelf.iter().filter(|found| self.contains(found.replica));
-        left.map(|found| match found.retired {
-            false => LocalStep::Retire(found.replica),
-            true => LocalStep::Remove(found.replica),
+        let leftovers = on_shelf.iter().filter(|stored| self.contains(stored.replica));
+        leftovers.map(|stored| match stored.retired {
+            false => LocalStep::Retire(stored.replica),
+            true => LocalStep::Remove(stored.replica),
         })
     }
 }

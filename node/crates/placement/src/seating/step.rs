@@ -59,8 +59,8 @@ pub struct Seating<'a> {
     pub number: u64,
 }
 
-fn ensure(holds: bool, otherwise: &'static str) -> Result<(), &'static str> {
-    if holds { Ok(()) } else { Err(otherwise) }
+fn ensure(condition: bool, error: &'static str) -> Result<(), &'static str> {
+    if condition { Ok(()) } else { Err(error) }
 }
 
 /// Whether a majority of a group's voters is not lost. Otherwise a learner may be the only copy.
@@ -86,8 +86,11 @@ impl Seating<'_> {
                 self.add_planned_replica(*place, true);
             }
             SeatStep::Open => {
-                let has_all = Some(voter_count(self.rows, group)) >= self.seats.goal.voters(group);
-                ensure(has_all && is_complete_group(self.rows, group), "it lacks replicas")?;
+                let has_all_voters = Some(voter_count(self.rows, group)) >= self.seats.goal.voters(group);
+                ensure(
+                    has_all_voters && is_complete_group(self.rows, group),
+                    "it lacks replicas",
+                )?;
                 self.seats.forming.remove(&group);
             }
             SeatStep::Discard => {
@@ -96,7 +99,7 @@ impl Seating<'_> {
             }
             SeatStep::Add(place) => {
                 ensure(voter_count(self.rows, group) > 0, "it is not founded yet")?;
-                ensure(self.change().is_none(), "its voters are changing")?;
+                ensure(self.pending_vote_change().is_none(), "its voters are changing")?;
                 let is_free = self
                     .rows
                     .iter()
@@ -105,11 +108,11 @@ impl Seating<'_> {
                 self.add_planned_replica(*place, false);
             }
             SeatStep::Drop(replica) => self.drop_seat(*replica)?,
-            SeatStep::Mark(pair) => self.mark(*pair)?,
+            SeatStep::Mark(pair) => self.begin_vote_change(*pair)?,
             SeatStep::CallOff(number) => {
-                self.change_numbered(*number)?;
-                let marks = self.rows.iter_mut().filter_map(|row| row.vote_change.as_mut());
-                marks.for_each(|mark| mark.is_cancelled = true);
+                self.vote_change_with_number(*number)?;
+                let vote_changes = self.rows.iter_mut().filter_map(|row| row.vote_change.as_mut());
+                vote_changes.for_each(|vote_change| vote_change.is_cancelled = true);
             }
             SeatStep::End(number, voters) => self.end_vote_change(*number, voters)?,
             SeatStep::Forget => {
@@ -136,24 +139,24 @@ impl Seating<'_> {
         self.next_replica.0 += 1;
     }
 
-    fn change(&self) -> Option<VoteChange> {
+    fn pending_vote_change(&self) -> Option<VoteChange> {
         self.rows.iter().find_map(|row| row.vote_change)
     }
 
-    fn change_numbered(&self, number: u64) -> Result<VoteChange, &'static str> {
-        self.change()
+    fn vote_change_with_number(&self, number: u64) -> Result<VoteChange, &'static str> {
+        self.pending_vote_change()
             .filter(|change| change.number == number)
             .ok_or("that change is over")
     }
 
     fn drop_seat(&mut self, replica: ReplicaId) -> Result<(), &'static str> {
         let is_learner = |row: &Assignment| row.replica == replica && !row.votes;
-        let new = self.rows.iter().filter(|row| row.is_on_new_seat());
+        let new_seat_rows = self.rows.iter().filter(|row| row.is_on_new_seat());
         ensure(
-            seat_holders(self.rows, self.group).chain(new).any(is_learner),
+            seat_holders(self.rows, self.group).chain(new_seat_rows).any(is_learner),
             "that replica is no learner",
         )?;
-        ensure(self.change().is_none(), "its voters are changing")?;
+        ensure(self.pending_vote_change().is_none(), "its voters are changing")?;
         ensure(
             has_intact_majority(self.rows, self.group),
             "most of its voters are lost",
@@ -171,27 +174,32 @@ impl Seating<'_> {
         Ok(())
     }
 
-    fn mark(&mut self, pair: [ReplicaId; 2]) -> Result<(), &'static str> {
-        let (group, now) = (self.group, voter_count(self.rows, self.group));
+    fn begin_vote_change(&mut self, pair: [ReplicaId; 2]) -> Result<(), &'static str> {
+        let (group, current_voters) = (self.group, voter_count(self.rows, self.group));
         ensure(!is_changing(self.rows, group), "another change is under way")?;
-        let goal = self.seats.goal.voters(group).unwrap_or(now);
-        ensure(goal.abs_diff(now) >= 2, "it has the voters that it should have")?;
+        let goal = self.seats.goal.voters(group).unwrap_or(current_voters);
+        ensure(
+            goal.abs_diff(current_voters) >= 2,
+            "it has the voters that it should have",
+        )?;
         let is_named = |row: &Assignment| pair.contains(&row.replica);
-        let fitting = seat_holders(self.rows, group).filter(|row| is_named(row) && row.votes == (goal < now));
-        ensure(fitting.count() == 2, "these two do not bring it nearer to the goal")?;
-        let is_good = seat_holders(self.rows, group).all(|row| row.votes == is_named(row) || !row.retired);
-        ensure(is_good, "one of the new voters is lost")?;
+        let eligible =
+            seat_holders(self.rows, group).filter(|row| is_named(row) && row.votes == (goal < current_voters));
+        ensure(eligible.count() == 2, "these two do not bring it nearer to the goal")?;
+        let are_new_voters_intact =
+            seat_holders(self.rows, group).all(|row| row.votes == is_named(row) || !row.retired);
+        ensure(are_new_voters_intact, "one of the new voters is lost")?;
         let change = VoteChange {
             number: self.number,
             is_cancelled: false,
         };
-        let named = self.rows.iter_mut().filter(|row| is_named(row));
-        named.for_each(|row| row.vote_change = Some(change));
+        let named_rows = self.rows.iter_mut().filter(|row| is_named(row));
+        named_rows.for_each(|row| row.vote_change = Some(change));
         Ok(())
     }
 
     fn end_vote_change(&mut self, number: u64, voters: &BTreeSet<ReplicaId>) -> Result<(), &'static str> {
-        let change = self.change_numbered(number)?;
+        let change = self.vote_change_with_number(number)?;
         let marked: Vec<_> = self.rows.iter_mut().filter(|row| row.vote_change.is_some()).collect();
         // If the group has continued from only one of the two marked replicas, the other replica counts as a lost voter.
         let votes = marked.iter().any(|row| voters.contains(&row.replica));

@@ -5,8 +5,8 @@ use std::time::Duration;
 use mail_model::{ReplicaId, ShelfId};
 
 use super::*;
-use crate::limits::{ARRIVAL_STOPPED_MAX, ARRIVING_PER_SHELF_MAX, LOSSES_WITHIN_MS};
-use crate::testing::{World, away, shelf_id};
+use crate::limits::{INCOMING_PER_SHELF_MAX, INCOMING_STALL_TIMEOUT, LOSS_WINDOW_MS};
+use crate::testing::{World, shelf_id, unavailable};
 use crate::{Drain, LocalStep, ShelfCondition, Stage, StoredReplica, local_steps, may_retire};
 
 const MAIL: GroupId = GroupId(1);
@@ -24,9 +24,9 @@ struct Cluster {
 
 impl Cluster {
     /// A cluster whose groups all have `voters` voters.
-    fn of(shelves: &[u8], voters: usize) -> Self {
+    fn with_shelves(shelves: &[u8], voters: usize) -> Self {
         let mut cluster = Self {
-            world: World::of(shelves),
+            world: World::with_shelves(shelves),
             seats: Seats::default(),
             planner: SeatPlanner::default(),
             odd: Vec::new(),
@@ -65,7 +65,7 @@ impl Cluster {
 
     /// Makes one plan and applies its steps.
     fn plan(&mut self) -> Vec<(GroupId, SeatStep)> {
-        let (situation, now) = (self.world.situation(&self.odd), Duration::from_millis(self.now_ms));
+        let (situation, now) = (self.world.planner_input(&self.odd), Duration::from_millis(self.now_ms));
         let steps = self
             .planner
             .plan(&situation, &self.seats, self.next_group, now, self.now_ms);
@@ -110,8 +110,8 @@ impl Cluster {
     }
 
     /// A cluster in which [`MAIL`] has one voter and two marked learners, in this order.
-    fn marked() -> (Self, Vec<Assignment>, u64) {
-        let mut cluster = Self::of(&[1, 1, 1], 1);
+    fn with_marked_learners() -> (Self, Vec<Assignment>, u64) {
+        let mut cluster = Self::with_shelves(&[1, 1, 1], 1);
         cluster.set_goal(3).plan();
         cluster.run_leaders();
         cluster.plan();
@@ -123,7 +123,7 @@ impl Cluster {
 
 #[test]
 fn groups_grow_and_shrink_evenly_and_each_node_keeps_the_directory() {
-    let mut cluster = Cluster::of(&[2; 5], 3);
+    let mut cluster = Cluster::with_shelves(&[2; 5], 3);
     for voters in [1, 3, 5, 3, 1, 5, 1] {
         cluster.set_goal(voters).settle();
         assert!((1..=16).all(|group| cluster.size(GroupId(group)) == (voters, voters)));
@@ -147,14 +147,14 @@ fn groups_grow_and_shrink_evenly_and_each_node_keeps_the_directory() {
 
 #[test]
 fn incoming_replicas_are_limited_and_dropped_if_the_goal_changes() {
-    let mut cluster = Cluster::of(&[1, 1, 1], 1);
+    let mut cluster = Cluster::with_shelves(&[1, 1, 1], 1);
     cluster.set_goal(3).plan();
     cluster.plan();
-    let arriving = |node| {
+    let incoming_on = |node| {
         let on_shelf = cluster.world.rows().filter(|row| row.place.shelf == shelf_id(node, 0));
         on_shelf.filter(|row| row.is_on_new_seat()).count()
     };
-    assert_eq!((0..3).map(arriving).max(), Some(ARRIVING_PER_SHELF_MAX));
+    assert_eq!((0..3).map(incoming_on).max(), Some(INCOMING_PER_SHELF_MAX));
     cluster.set_goal(1).plan();
     cluster.run_leaders();
     assert_eq!(
@@ -165,8 +165,8 @@ fn incoming_replicas_are_limited_and_dropped_if_the_goal_changes() {
 
 #[test]
 fn growth_waits_for_a_node_that_is_away() {
-    let mut cluster = Cluster::of(&[2, 2, 1], 1);
-    cluster.odd = vec![(shelf_id(2, 0), away())];
+    let mut cluster = Cluster::with_shelves(&[2, 2, 1], 1);
+    cluster.odd = vec![(shelf_id(2, 0), unavailable())];
     cluster.seats.goal.groups = Some(17);
     cluster.set_goal(3).settle();
     assert!((0..=16).all(|group| cluster.size(GroupId(group)).0 == 1));
@@ -175,8 +175,8 @@ fn growth_waits_for_a_node_that_is_away() {
 
 #[test]
 fn dead_replicas_lose_their_seats_first() {
-    let mut cluster = Cluster::of(&[1; 5], 5);
-    cluster.odd = vec![(shelf_id(0, 0), away()), (shelf_id(3, 0), away())];
+    let mut cluster = Cluster::with_shelves(&[1; 5], 5);
+    cluster.odd = vec![(shelf_id(0, 0), unavailable()), (shelf_id(3, 0), unavailable())];
     cluster.set_goal(3).settle();
     let mut voters = cluster.world.rows().filter(|row| row.votes);
     assert!(voters.all(|row| cluster.odd.iter().all(|(shelf, _)| row.place.shelf != *shelf)));
@@ -189,11 +189,11 @@ fn directory_has_one_seat_per_remaining_node() {
         ..ShelfCondition::default()
     };
     for node in 0..4 {
-        let mut cluster = Cluster::of(&[1; 4], 3);
+        let mut cluster = Cluster::with_shelves(&[1; 4], 3);
         cluster.seats = Seats::default();
         // If this node holds a voter, the learner is dropped to make space for that voter's successor.
         cluster.odd = vec![(shelf_id(node, 0), drained)];
-        let forecast = cluster.world.situation(&cluster.odd).without_surplus_learners();
+        let forecast = cluster.world.planner_input(&cluster.odd).without_surplus_learners();
         cluster.settle();
         assert_eq!(forecast, cluster.world.groups);
         assert_eq!(cluster.size(GroupId::SYSTEM), (3, 3));
@@ -205,8 +205,8 @@ fn directory_has_one_seat_per_remaining_node() {
 
 #[test]
 fn marked_replicas_count_as_voters_and_as_learners() {
-    let (mut cluster, rows, _) = Cluster::marked();
-    let may_lose = |lost: &[usize]| may_retire(&rows, &lost.iter().map(|at| rows[*at].replica).collect()).is_ok();
+    let (mut cluster, rows, _) = Cluster::with_marked_learners();
+    let may_lose = |lost: &[usize]| may_retire(&rows, &lost.iter().map(|index| rows[*index].replica).collect()).is_ok();
     assert_eq!(
         [may_lose(&[0]), may_lose(&[1]), may_lose(&[1, 2])],
         [false, true, false]
@@ -220,7 +220,7 @@ fn marked_replicas_count_as_voters_and_as_learners() {
 #[test]
 fn vote_change_ends_without_effect_only_after_cancellation() {
     for voters in [1, 3] {
-        let (mut cluster, rows, number) = Cluster::marked();
+        let (mut cluster, rows, number) = Cluster::with_marked_learners();
         let end = |number, voters| SeatStep::End(number, rows.iter().take(voters).map(|row| row.replica).collect());
         assert_eq!(
             cluster.apply_step(MAIL, &end(number, 1)),
@@ -239,8 +239,8 @@ fn vote_change_ends_without_effect_only_after_cancellation() {
 
 #[test]
 fn stale_planner_cannot_drop_a_voter_or_the_last_replica() {
-    let mut cluster = Cluster::of(&[1, 1, 1], 3);
-    let pair = [1, 2].map(|at| cluster.rows(MAIL)[at].replica);
+    let mut cluster = Cluster::with_shelves(&[1, 1, 1], 3);
+    let pair = [1, 2].map(|index| cluster.rows(MAIL)[index].replica);
     assert_eq!(
         cluster.apply_step(MAIL, &SeatStep::Drop(pair[0])),
         Err("that replica is no learner")
@@ -259,20 +259,20 @@ fn stale_planner_cannot_drop_a_voter_or_the_last_replica() {
 #[test]
 fn retired_rows_are_deleted_with_their_seat_or_after_the_loss_window() {
     for voters in [1, 3] {
-        let mut cluster = Cluster::of(&[1, 1, 1], 3);
-        for at in 0..3 {
+        let mut cluster = Cluster::with_shelves(&[1, 1, 1], 3);
+        for index in 0..3 {
             let rows = cluster.rows(MAIL);
-            let (replica, succeeds) = (ReplicaId(500 + at as u64), Some(rows[at].replica));
+            let (replica, succeeds) = (ReplicaId(500 + index as u64), Some(rows[index].replica));
             rows.push(Assignment {
                 replica,
                 succeeds,
-                ..rows[at]
+                ..rows[index]
             });
-            (rows[at].retired, rows[at].lost_ms) = (true, Some(0));
+            (rows[index].retired, rows[index].lost_ms) = (true, Some(0));
         }
         cluster.set_goal(voters).settle();
         assert_eq!(cluster.size(MAIL), (voters, 2 * voters));
-        cluster.now_ms = LOSSES_WITHIN_MS;
+        cluster.now_ms = LOSS_WINDOW_MS;
         cluster.settle();
         assert_eq!(cluster.size(MAIL), (voters, voters));
     }
@@ -280,23 +280,29 @@ fn retired_rows_are_deleted_with_their_seat_or_after_the_loss_window() {
 
 #[test]
 fn lost_first_replica_is_not_recreated_and_its_group_is_discarded() {
-    let (mut cluster, group) = (Cluster::of(&[1, 1, 1], 3), GroupId(17));
+    let (mut cluster, group) = (Cluster::with_shelves(&[1, 1, 1], 3), GroupId(17));
     cluster.seats.goal.groups = Some(18);
     cluster.plan();
-    let founder = cluster.rows(group)[0];
-    let replica = founder.replica;
-    let there = [StoredReplica {
+    let first_replica = cluster.rows(group)[0];
+    let replica = first_replica.replica;
+    let on_shelf = [StoredReplica {
         replica,
         group,
         retired: false,
     }];
-    let steps = |stage, found| local_steps(&[Assignment { stage, ..founder }], founder.place.shelf, found);
-    assert_eq!(steps(Stage::Planned, &there), [LocalStep::Announce(replica)]);
-    assert_eq!(steps(Stage::Joining, &there), [LocalStep::Found(replica)]);
+    let steps = |stage, stored| {
+        local_steps(
+            &[Assignment { stage, ..first_replica }],
+            first_replica.place.shelf,
+            stored,
+        )
+    };
+    assert_eq!(steps(Stage::Planned, &on_shelf), [LocalStep::Announce(replica)]);
+    assert_eq!(steps(Stage::Joining, &on_shelf), [LocalStep::Found(replica)]);
     assert_eq!(steps(Stage::Joining, &[]), [LocalStep::GiveUp(replica)]);
     cluster.rows(group)[0].retired = true;
     assert_eq!(cluster.plan(), [(group, SeatStep::Discard)]);
-    cluster.now_ms = ARRIVAL_STOPPED_MAX.as_secs() * 1_000;
+    cluster.now_ms = INCOMING_STALL_TIMEOUT.as_secs() * 1_000;
     assert!(cluster.plan().contains(&(GroupId(18), SeatStep::Discard)));
     cluster.settle();
     assert_eq!([19, 20].map(|group| cluster.size(GroupId(group))), [(3, 3); 2]);
@@ -305,10 +311,10 @@ fn lost_first_replica_is_not_recreated_and_its_group_is_discarded() {
 
 #[test]
 fn learners_stay_while_the_only_voter_is_away() {
-    let mut cluster = Cluster::of(&[1, 1, 1], 1);
+    let mut cluster = Cluster::with_shelves(&[1, 1, 1], 1);
     cluster.set_goal(3).plan();
     cluster.run_leaders();
-    cluster.odd = vec![(cluster.rows(MAIL)[0].place.shelf, away())];
+    cluster.odd = vec![(cluster.rows(MAIL)[0].place.shelf, unavailable())];
     cluster.set_goal(1).settle();
     assert_eq!(cluster.size(MAIL), (1, 3));
     cluster.odd.clear();
@@ -318,12 +324,12 @@ fn learners_stay_while_the_only_voter_is_away() {
 
 #[test]
 fn directory_learner_is_dropped_to_replace_a_long_unavailable_voter() {
-    let mut cluster = Cluster::of(&[1; 4], 3);
-    let dead = cluster.rows(GroupId::SYSTEM)[0].place.shelf;
-    cluster.odd = vec![(dead, away())];
+    let mut cluster = Cluster::with_shelves(&[1; 4], 3);
+    let dead_shelf = cluster.rows(GroupId::SYSTEM)[0].place.shelf;
+    cluster.odd = vec![(dead_shelf, unavailable())];
     cluster.settle();
     assert_eq!(cluster.size(GroupId::SYSTEM), (3, 4));
-    cluster.planner.set_long_unavailable([dead].into());
+    cluster.planner.set_long_unavailable([dead_shelf].into());
     cluster.settle();
     assert_eq!(cluster.size(GroupId::SYSTEM), (3, 3));
 }

@@ -4,7 +4,7 @@ use proptest::prelude::*;
 
 use super::*;
 
-fn spot(node: usize, shelf: usize, labels: Labels) -> ShelfSite {
+fn site(node: usize, shelf: usize, labels: Labels) -> ShelfSite {
     let id = |kind: u8, low: usize| {
         let mut bytes = [kind; 16];
         bytes[8..].copy_from_slice(&u64::try_from(low).unwrap().to_be_bytes());
@@ -19,9 +19,10 @@ fn spot(node: usize, shelf: usize, labels: Labels) -> ShelfSite {
 }
 
 /// Nodes with the given numbers of shelves.
-fn plain(shelves: &[usize]) -> Vec<ShelfSite> {
-    let on = |(node, count): (usize, &usize)| (0..*count).map(move |shelf| spot(node, shelf, Labels::default()));
-    shelves.iter().enumerate().flat_map(on).collect()
+fn unlabelled_sites(shelves: &[usize]) -> Vec<ShelfSite> {
+    let sites_of_node =
+        |(node, count): (usize, &usize)| (0..*count).map(move |shelf| site(node, shelf, Labels::default()));
+    shelves.iter().enumerate().flat_map(sites_of_node).collect()
 }
 
 fn rack(name: usize) -> Labels {
@@ -31,8 +32,8 @@ fn rack(name: usize) -> Labels {
     }
 }
 
-fn placed(spots: &[ShelfSite], groups: u32, replication: usize) -> Vec<GroupPlan> {
-    place(spots, groups, replication, &mut ReplicaId(1))
+fn place_groups(sites: &[ShelfSite], groups: u32, replication: usize) -> Vec<GroupPlan> {
+    place(sites, groups, replication, &mut ReplicaId(1))
 }
 
 fn voters(group: &GroupPlan) -> impl Iterator<Item = ReplicaPlace> {
@@ -40,15 +41,15 @@ fn voters(group: &GroupPlan) -> impl Iterator<Item = ReplicaPlace> {
 }
 
 /// How many replicas each shelf of `sites` has.
-fn loads(spots: &[ShelfSite], plans: &[GroupPlan]) -> Vec<usize> {
-    let all: Vec<ShelfId> = plans
+fn loads(sites: &[ShelfSite], plans: &[GroupPlan]) -> Vec<usize> {
+    let used_shelves: Vec<ShelfId> = plans
         .iter()
         .flat_map(GroupPlan::assignments)
         .map(|replica| replica.place.shelf)
         .collect();
-    spots
+    sites
         .iter()
-        .map(|spot| all.iter().filter(|shelf| **shelf == spot.shelf).count())
+        .map(|spot| used_shelves.iter().filter(|shelf| **shelf == spot.shelf).count())
         .collect()
 }
 
@@ -59,7 +60,7 @@ proptest! {
         racks in prop::collection::vec(0_usize..4, 40),
         groups in 1_u32..40,
     ) {
-        let mut spots = plain(&shelves);
+        let mut spots = unlabelled_sites(&shelves);
         for (spot, name) in spots.iter_mut().zip(&racks) {
             spot.labels = if *name == 0 { Labels::default() } else { rack(*name) };
         }
@@ -92,8 +93,8 @@ proptest! {
 
     #[test]
     fn equal_nodes_carry_equal_loads(nodes in 1_usize..9, each in 1_usize..5, groups in 1_u32..60) {
-        let spots = plain(&vec![each; nodes]);
-        let plans = placed(&spots, groups, replication_default(spots.len()));
+        let spots = unlabelled_sites(&vec![each; nodes]);
+        let plans = place_groups(&spots, groups, replication_default(spots.len()));
         let loads = loads(&spots, &plans);
         let (least, most) = (loads.iter().min().unwrap(), loads.iter().max().unwrap());
         prop_assert!(most - least <= 1, "{:?}", loads);
@@ -113,8 +114,8 @@ proptest! {
             .prop_shuffle(),
         groups in 1_u32..30,
     ) {
-        let spots: Vec<ShelfSite> = nodes.iter().enumerate().map(|(node, name)| spot(node, 0, rack(*name))).collect();
-        for group in placed(&spots, groups, 3).iter().skip(1) {
+        let spots: Vec<ShelfSite> = nodes.iter().enumerate().map(|(node, name)| site(node, 0, rack(*name))).collect();
+        for group in place_groups(&spots, groups, 3).iter().skip(1) {
             let used: BTreeSet<&Option<String>> = voters(group)
                 .filter_map(|voter| spots.iter().find(|spot| spot.shelf == voter.shelf))
                 .map(|spot| &spot.labels.rack)
@@ -126,44 +127,44 @@ proptest! {
 
 #[test]
 fn one_machine_with_three_shelves_has_its_replicas_on_all_of_them() {
-    let spots = plain(&[3]);
-    for group in placed(&spots, 4, 3) {
+    let sites = unlabelled_sites(&[3]);
+    for group in place_groups(&sites, 4, 3) {
         assert_eq!(group.assignments().count(), 3);
     }
 }
 
 #[test]
 fn search_avoids_a_shared_enclosure_that_greedy_choice_would_hit() {
-    let box_of = |name: &str| Labels {
+    let enclosure_label = |name: &str| Labels {
         enclosure: Some(name.to_owned()),
         ..Labels::default()
     };
     // Only n1/a, n2/b and n3/c share nothing. A search that starts with n1/b or n2/a misses that.
-    let spots = [
-        spot(1, 0, box_of("b")),
-        spot(1, 1, box_of("a")),
-        spot(2, 0, box_of("b")),
-        spot(3, 0, box_of("c")),
-        spot(3, 1, box_of("a")),
+    let sites = [
+        site(1, 0, enclosure_label("b")),
+        site(1, 1, enclosure_label("a")),
+        site(2, 0, enclosure_label("b")),
+        site(3, 0, enclosure_label("c")),
+        site(3, 1, enclosure_label("a")),
     ];
-    for group in placed(&spots, 3, 3).iter().skip(1) {
-        let boxes: BTreeSet<_> = group
+    for group in place_groups(&sites, 3, 3).iter().skip(1) {
+        let enclosures: BTreeSet<_> = group
             .assignments()
-            .filter_map(|replica| spots.iter().find(|spot| spot.shelf == replica.place.shelf))
+            .filter_map(|replica| sites.iter().find(|spot| spot.shelf == replica.place.shelf))
             .map(|spot| spot.labels.enclosure.clone())
             .collect();
-        assert_eq!(boxes.len(), 3, "{group:?}");
+        assert_eq!(enclosures.len(), 3, "{group:?}");
     }
 }
 
 #[test]
 fn the_system_group_votes_on_up_to_five_nodes_and_is_on_all() {
-    for (nodes, voting, everywhere) in [(1, 1, 1), (2, 1, 2), (3, 3, 3), (4, 3, 4), (5, 5, 5), (9, 5, 9)] {
-        let plans = placed(&plain(&vec![1; nodes]), 1, replication_default(nodes));
-        assert_eq!(voters(&plans[0]).count(), voting, "{nodes} nodes");
-        let on: BTreeSet<NodeId> = plans[0].assignments().map(|replica| replica.place.node).collect();
-        assert_eq!(on.len(), everywhere, "{nodes} nodes");
-        assert_eq!(plans[0].assignments().count(), everywhere);
+    for (nodes, voter_total, node_total) in [(1, 1, 1), (2, 1, 2), (3, 3, 3), (4, 3, 4), (5, 5, 5), (9, 5, 9)] {
+        let plans = place_groups(&unlabelled_sites(&vec![1; nodes]), 1, replication_default(nodes));
+        assert_eq!(voters(&plans[0]).count(), voter_total, "{nodes} nodes");
+        let used_nodes: BTreeSet<NodeId> = plans[0].assignments().map(|replica| replica.place.node).collect();
+        assert_eq!(used_nodes.len(), node_total, "{nodes} nodes");
+        assert_eq!(plans[0].assignments().count(), node_total);
     }
     assert_eq!(
         (system_voters(1, 3), system_voters(2, 4), system_voters(1, 2)),
@@ -173,11 +174,11 @@ fn the_system_group_votes_on_up_to_five_nodes_and_is_on_all() {
 
 #[test]
 fn additional_replica_is_placed_by_the_bootstrap_rules() {
-    let spots = plain(&[2, 2, 2]);
-    let shelf = |node: usize, shelf: usize| spots[node * 2 + shelf].shelf;
-    let beside = [shelf(0, 0), shelf(1, 0)];
-    let place = |carried: &dyn Fn(ShelfId) -> u64, may_take: &dyn Fn(&ShelfSite) -> bool| {
-        place_one(&spots, carried, &beside, None, may_take)
+    let sites = unlabelled_sites(&[2, 2, 2]);
+    let shelf = |node: usize, shelf: usize| sites[node * 2 + shelf].shelf;
+    let neighbours = [shelf(0, 0), shelf(1, 0)];
+    let place = |replica_count: &dyn Fn(ShelfId) -> u64, can_accept: &dyn Fn(&ShelfSite) -> bool| {
+        place_one(&sites, replica_count, &neighbours, None, can_accept)
     };
     // A node without a replica is preferred, and on that node the less loaded shelf.
     assert_eq!(place(&|_| 5, &|_| true), Some(shelf(2, 0)));
@@ -186,12 +187,12 @@ fn additional_replica_is_placed_by_the_bootstrap_rules() {
         Some(shelf(2, 1))
     );
     // A node that already has a replica is acceptable as a fallback. A shelf that already has a replica is not.
-    let third_is_down = |spot: &ShelfSite| spot.node != spots[4].node;
+    let third_is_down = |spot: &ShelfSite| spot.node != sites[4].node;
     assert_eq!(place(&|_| 5, &third_is_down), Some(shelf(0, 1)));
-    assert_eq!(place(&|_| 5, &|spot| beside.contains(&spot.shelf)), None);
+    assert_eq!(place(&|_| 5, &|spot| neighbours.contains(&spot.shelf)), None);
     // The lost replica's shelf may still hold bodies, but that does not justify sharing a node.
-    let carried = |at| 5 + u64::from(at == shelf(2, 1));
-    let after = |lost| place_one(&spots, carried, &beside, Some(lost), |_| true);
-    assert_eq!(after(shelf(2, 1)), Some(shelf(2, 1)));
-    assert_eq!(after(shelf(0, 1)), Some(shelf(2, 0)));
+    let replica_count = |at| 5 + u64::from(at == shelf(2, 1));
+    let successor_shelf = |lost| place_one(&sites, replica_count, &neighbours, Some(lost), |_| true);
+    assert_eq!(successor_shelf(shelf(2, 1)), Some(shelf(2, 1)));
+    assert_eq!(successor_shelf(shelf(0, 1)), Some(shelf(2, 0)));
 }

@@ -7,7 +7,7 @@ use line_wire::Mode;
 use super::{Body, Question, Server, State};
 use crate::command::Command;
 use crate::event::Event;
-use crate::limits::OUTPUT_BYTES_PAUSE;
+use crate::limits::OUTPUT_PAUSE_BYTES;
 use crate::maildrop::Maildrop;
 use crate::status;
 
@@ -27,19 +27,19 @@ enum Column {
 }
 
 impl Server {
-    pub(super) fn take_transaction_command(&mut self, command: &Command) {
+    pub(super) fn handle_transaction_command(&mut self, command: &Command) {
         let State::Transaction(maildrop) = &mut self.state else {
-            return self.fail(status::LOG_IN_FIRST);
+            return self.reply_error(status::LOG_IN_FIRST);
         };
         match *command {
             Command::Stat => {
                 let status = status::stat(maildrop);
-                self.say(&status);
+                self.write_line(&status);
             }
             Command::Reset => {
                 maildrop.reset();
                 let status = status::maildrop(maildrop);
-                self.say(&status);
+                self.write_line(&status);
             }
             Command::List(None) => self.begin_list(Column::Octets),
             Command::UniqueIds(None) => self.begin_list(Column::UniqueId),
@@ -48,15 +48,15 @@ impl Server {
             | Command::Retrieve(number)
             | Command::Top { number, .. }
             | Command::Delete(number) => match maildrop.find(number) {
-                Ok(index) => self.take_message_command(command, number, index),
-                Err(fault) => self.say(status::bad_number(fault)),
+                Ok(index) => self.handle_message_command(command, number, index),
+                Err(error) => self.write_line(status::bad_number(error)),
             },
-            _ => self.say(status::NOOP),
+            _ => self.write_line(status::NOOP),
         }
     }
 
     /// Handles a command for the existing message at `index`.
-    fn take_message_command(&mut self, command: &Command, number: u64, index: usize) {
+    fn handle_message_command(&mut self, command: &Command, number: u64, index: usize) {
         let State::Transaction(maildrop) = &mut self.state else {
             return;
         };
@@ -64,12 +64,12 @@ impl Server {
         let lines = match *command {
             Command::Delete(_) => {
                 maildrop.delete(index);
-                return self.say(&status::deleted(number));
+                return self.write_line(&status::deleted(number));
             }
-            Command::List(_) => return self.say(&status::one(number, octets)),
+            Command::List(_) => return self.write_line(&status::single_entry(number, octets)),
             Command::UniqueIds(_) => {
-                let status = status::one(number, maildrop.uidl_of(index).unwrap_or_default());
-                return self.say(&status);
+                let status = status::single_entry(number, maildrop.uidl_of(index).unwrap_or_default());
+                return self.write_line(&status);
             }
             Command::Top { lines, .. } => Some(lines),
             _ => None,
@@ -79,32 +79,32 @@ impl Server {
     }
 
     fn begin_list(&mut self, column: Column) {
-        self.say(status::LIST_FOLLOWS);
+        self.write_line(status::LIST_FOLLOWS);
         self.lines.begin_body(Body::List(Listing { column, next: 0 }));
     }
 
     /// Continues the listing, if there is one. Returns whether it made progress.
-    pub(super) fn step_list(&mut self) -> bool {
+    pub(super) fn continue_listing(&mut self) -> bool {
         let (Mode::Body(Body::List(listing)), State::Transaction(maildrop)) = (&mut self.lines.mode, &self.state)
         else {
             return false;
         };
         while listing.next < maildrop.len() {
-            if self.lines.output.len() >= OUTPUT_BYTES_PAUSE {
+            if self.lines.output.len() >= OUTPUT_PAUSE_BYTES {
                 return true;
             }
             write_row(maildrop, *listing, &mut self.lines.output);
             listing.next += 1;
         }
         self.lines.end_body();
-        self.say(".");
+        self.write_line(".");
         true
     }
 
-    pub(super) fn take_quit(&mut self) {
+    pub(super) fn handle_quit(&mut self) {
         let deleted = match &self.state {
             State::Authorization(_) => Vec::new(),
-            State::Transaction(maildrop) => maildrop.deleted(),
+            State::Transaction(maildrop) => maildrop.deleted_indexes(),
         };
         if deleted.is_empty() {
             return self.quit(status::GOODBYE);
@@ -116,7 +116,7 @@ impl Server {
 /// Writes one line of a listing. Writes nothing for a message that is marked as deleted.
 fn write_row(maildrop: &Maildrop, listing: Listing, output: &mut impl Write) {
     let number = listing.next + 1;
-    let written = match listing.column {
+    let write_result = match listing.column {
         Column::Octets => maildrop
             .octets_of(listing.next)
             .map(|octets| write!(output, "{number} {octets}\r\n")),
@@ -124,5 +124,7 @@ fn write_row(maildrop: &Maildrop, listing: Listing, output: &mut impl Write) {
             .uidl_of(listing.next)
             .map(|uidl| write!(output, "{number} {uidl}\r\n")),
     };
-    written.transpose().expect("writing to a buffer in memory succeeds");
+    write_result
+        .transpose()
+        .expect("writing to a buffer in memory succeeds");
 }

@@ -3,14 +3,14 @@
 use crate::harness::{Session, config, play};
 use pop3_wire::{AuthPolicy, CloseReason, Config, Tls};
 
-fn open() -> Session {
+fn new_session() -> Session {
     Session::new(config(), &[b"A: b\r\n\r\nbody\r\n"])
 }
 
 #[test]
 fn user_and_pass_open_the_maildrop() {
     play(
-        open(),
+        new_session(),
         "C: USER ann
          S: +OK send the password
          C: CAPA
@@ -38,12 +38,12 @@ fn user_and_pass_open_the_maildrop() {
 #[test]
 fn auth_plain_opens_the_maildrop_with_and_without_an_initial_response() {
     play(
-        open(),
+        new_session(),
         "C: AUTH PLAIN AGFubgBkZW1v
          S: +OK 1 messages (14 octets)",
     );
     play(
-        open(),
+        new_session(),
         "C: AUTH PLAIN
          S: +\u{20}
          C: AGFubgBkZW1v
@@ -54,7 +54,7 @@ fn auth_plain_opens_the_maildrop_with_and_without_an_initial_response() {
 #[test]
 fn an_exchange_can_be_cancelled_and_can_be_malformed() {
     let session = play(
-        open(),
+        new_session(),
         "C: AUTH PLAIN
          S: + ...
          C: *
@@ -74,9 +74,9 @@ fn an_exchange_can_be_cancelled_and_can_be_malformed() {
 }
 
 #[test]
-fn a_refused_log_in_says_whether_the_password_or_the_lock_was_it() {
+fn refused_login_distinguishes_wrong_password_from_locked_maildrop() {
     play(
-        open(),
+        new_session(),
         "C: PASS demo
          S: -ERR USER comes first
          C: USER ann
@@ -99,7 +99,7 @@ fn a_refused_log_in_says_whether_the_password_or_the_lock_was_it() {
 #[test]
 fn a_few_wrong_passwords_end_the_connection() {
     let session = play(
-        open(),
+        new_session(),
         "C: AUTH PLAIN AGFubgB4
          C: AUTH PLAIN AGFubgB4
          C: AUTH PLAIN AGFubgB4
@@ -112,9 +112,9 @@ fn a_few_wrong_passwords_end_the_connection() {
 }
 
 #[test]
-fn nothing_but_a_log_in_is_possible_before_one() {
+fn transaction_commands_are_rejected_before_login() {
     let session = play(
-        open(),
+        new_session(),
         "C: STAT
          S: -ERR log in first
          C: RETR 1
@@ -130,7 +130,7 @@ fn nothing_but_a_log_in_is_possible_before_one() {
 }
 
 #[test]
-fn passwords_are_not_taken_where_the_policy_forbids_it() {
+fn passwords_are_refused_if_the_policy_forbids_them() {
     let passwords = AuthPolicy::AfterTls;
     let session = Session::new(Config { passwords, ..config() }, &[]);
     play(

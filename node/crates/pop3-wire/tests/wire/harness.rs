@@ -35,9 +35,9 @@ pub(crate) struct Session {
     pub(crate) messages: Vec<Vec<u8>>,
     pub(crate) commit: Commit,
     /// The number of message bytes passed to the server per call.
-    pub(crate) step: usize,
+    pub(crate) chunk_size: usize,
     /// Whether messages are cut short after their first piece.
-    pub(crate) breaks_off: bool,
+    pub(crate) truncates_messages: bool,
     pub(crate) committed: Option<Vec<usize>>,
     pub(crate) closed: Option<CloseReason>,
     pub(crate) has_quit: bool,
@@ -52,8 +52,8 @@ impl Session {
             now,
             messages: messages.iter().map(|message| message.to_vec()).collect(),
             commit: Commit::Works,
-            step: 3,
-            breaks_off: false,
+            chunk_size: 3,
+            truncates_messages: false,
             committed: None,
             closed: None,
             has_quit: false,
@@ -68,45 +68,45 @@ impl Session {
     /// A session that has logged in.
     pub(crate) fn logged_in(messages: &[&[u8]]) -> Self {
         let mut session = Self::new(config(), messages);
-        let said = session.send(b"USER ann\r\nPASS demo\r\n");
-        assert!(said.starts_with(b"+OK") && session.closed.is_none());
+        let replies = session.send(b"USER ann\r\nPASS demo\r\n");
+        assert!(replies.starts_with(b"+OK") && session.closed.is_none());
         session
     }
 
     /// Sends bytes, answers the resulting questions, and returns the server's output.
     pub(crate) fn send(&mut self, mut bytes: &[u8]) -> Vec<u8> {
-        let mut said = Vec::new();
+        let mut replies = Vec::new();
         loop {
-            let taken = self.server.receive(bytes, self.now);
-            bytes = &bytes[taken..];
+            let consumed = self.server.receive(bytes, self.now);
+            bytes = &bytes[consumed..];
             loop {
                 while let Some(event) = self.server.next_event() {
-                    self.answer(event, &mut said);
+                    self.answer(event, &mut replies);
                     if self.server.tls_started(self.now).is_ok() {
                         // Clear text after STLS never reaches the state machine.
-                        said.extend_from_slice(&self.server.take_output());
-                        return said;
+                        replies.extend_from_slice(&self.server.take_output());
+                        return replies;
                     }
                 }
                 let output = self.server.take_output();
                 if output.is_empty() {
                     break;
                 }
-                said.extend_from_slice(&output);
+                replies.extend_from_slice(&output);
             }
             if bytes.is_empty() {
-                return said;
+                return replies;
             }
             assert!(self.server.wants_input(), "the machine is stuck");
         }
     }
 
-    fn answer(&mut self, event: Event, said: &mut Vec<u8>) {
+    fn answer(&mut self, event: Event, replies: &mut Vec<u8>) {
         match event {
             Event::Sasl(SaslStep::Begin(_, None)) => self.server.challenge(b"").unwrap(),
             Event::Sasl(SaslStep::Begin(_, Some(response)) | SaslStep::Response(response)) => {
                 match read_plain(&response.0) {
-                    Ok(credentials) => self.answer(Event::Auth(credentials), said),
+                    Ok(credentials) => self.answer(Event::Auth(credentials), replies),
                     Err(_) => self.server.reject_response().unwrap(),
                 }
             }
@@ -120,7 +120,7 @@ impl Session {
                 let maildrop = self.maildrop();
                 self.server.log_in(maildrop).unwrap();
             }
-            Event::Retrieve { index, lines } => self.send_message(index, lines, said),
+            Event::Retrieve { index, lines } => self.send_message(index, lines, replies),
             Event::Commit(indexes) => match self.commit {
                 Commit::Works => {
                     self.committed = Some(indexes);
@@ -145,24 +145,24 @@ impl Session {
         maildrop
     }
 
-    fn send_message(&mut self, index: usize, lines: Option<u64>, said: &mut Vec<u8>) {
+    fn send_message(&mut self, index: usize, lines: Option<u64>, replies: &mut Vec<u8>) {
         self.server.begin_message().unwrap();
-        for piece in self.messages[index].chunks(self.step) {
+        for piece in self.messages[index].chunks(self.chunk_size) {
             self.pieces_read += 1;
             let flow = self.server.push_message(piece).unwrap();
-            said.extend_from_slice(&self.server.take_output());
-            if self.breaks_off {
+            replies.extend_from_slice(&self.server.take_output());
+            if self.truncates_messages {
                 return self.server.hang_up();
             }
             if flow == Flow::Enough {
                 break;
             }
         }
-        let sent = self.server.end_message().unwrap();
+        let sent_octets = self.server.end_message().unwrap();
         if lines.is_none() {
             let mut size = CrlfSize::new();
             size.push(&self.messages[index]);
-            assert_eq!(sent, size.finish());
+            assert_eq!(sent_octets, size.finish());
         }
     }
 }
@@ -170,14 +170,14 @@ impl Session {
 /// Plays a transcript and returns the session at its end.
 pub(crate) fn play(mut session: Session, transcript: &str) -> Session {
     let mut to_send = Vec::new();
-    let mut said = String::new();
+    let mut replies = String::new();
     for line in transcript.lines().map(str::trim_start).filter(|line| !line.is_empty()) {
         if let Some(expected) = line.strip_prefix("S: ") {
             if !to_send.is_empty() {
-                assert_eq!(said, "", "said before `{line}` and not expected");
-                said = String::from_utf8(session.send(&std::mem::take(&mut to_send))).unwrap();
+                assert_eq!(replies, "", "said before `{line}` and not expected");
+                replies = String::from_utf8(session.send(&std::mem::take(&mut to_send))).unwrap();
             }
-            said = expect_line(&said, expected);
+            replies = expect_line(&replies, expected);
         } else if let Some(text) = line.strip_prefix("C: ") {
             to_send.extend_from_slice(&unescape(text));
             to_send.extend_from_slice(b"\r\n");
@@ -187,17 +187,17 @@ pub(crate) fn play(mut session: Session, transcript: &str) -> Session {
             panic!("`{line}` is not part of a transcript");
         }
     }
-    let rest = said.into_bytes();
+    let unexpected_output = replies.into_bytes();
     assert_eq!(
-        [rest, session.send(&to_send)].concat(),
+        [unexpected_output, session.send(&to_send)].concat(),
         b"",
         "said at the end and not expected"
     );
     session
 }
 
-fn expect_line(said: &str, expected: &str) -> String {
-    let (line, rest) = said
+fn expect_line(replies: &str, expected: &str) -> String {
+    let (line, rest) = replies
         .split_once("\r\n")
         .unwrap_or_else(|| panic!("silence where `{expected}` was expected"));
     match expected.strip_suffix("...") {

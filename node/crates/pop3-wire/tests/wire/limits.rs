@@ -5,13 +5,13 @@ use std::time::Duration;
 use crate::harness::{Session, config, play};
 use pop3_wire::{CloseReason, Event, Machine, Maildrop, limits};
 
-fn open() -> Session {
+fn new_session() -> Session {
     Session::new(config(), &[])
 }
 
 #[test]
 fn an_overlong_command_is_refused_and_the_next_one_read() {
-    let mut session = open();
+    let mut session = new_session();
     let longest = format!("USER {}\r\n", "x".repeat(limits::COMMAND_BYTES_MAX - 7));
     assert_eq!(session.send(longest.as_bytes()), b"+OK send the password\r\n");
     let longer = format!("USER {}\r\nQUIT\r\n", "x".repeat(limits::COMMAND_BYTES_MAX - 6));
@@ -22,20 +22,23 @@ fn an_overlong_command_is_refused_and_the_next_one_read() {
 }
 
 #[test]
-fn a_long_response_is_taken_up_to_the_limit() {
-    let mut session = open();
-    let long = "A".repeat(limits::COMMAND_BYTES_MAX + 1);
-    let said = session.send(format!("AUTH PLAIN {long}\r\n").as_bytes());
-    assert_eq!(said, b"-ERR the response does not have the form of its mechanism\r\n");
+fn long_sasl_response_is_accepted_up_to_the_limit() {
+    let mut session = new_session();
+    let long_response = "A".repeat(limits::COMMAND_BYTES_MAX + 1);
+    let replies = session.send(format!("AUTH PLAIN {long_response}\r\n").as_bytes());
+    assert_eq!(
+        replies,
+        b"-ERR the response does not have the form of its mechanism\r\n"
+    );
     let too_long = "A".repeat(limits::AUTH_LINE_BYTES_MAX);
-    let said = session.send(format!("AUTH PLAIN\r\n{too_long}\r\n").as_bytes());
-    assert_eq!(said, b"+ \r\n-ERR the line is too long\r\n");
+    let replies = session.send(format!("AUTH PLAIN\r\n{too_long}\r\n").as_bytes());
+    assert_eq!(replies, b"+ \r\n-ERR the line is too long\r\n");
 }
 
 #[test]
-fn lines_end_with_crlf_and_nothing_less() {
+fn lines_must_end_with_crlf() {
     play(
-        open(),
+        new_session(),
         "C- QUIT\\n
          S: -ERR command lines end with CR LF
          C: QUIT
@@ -48,21 +51,21 @@ fn lines_end_with_crlf_and_nothing_less() {
 
 #[test]
 fn too_many_errors_end_the_connection() {
-    let mut session = open();
-    let said = session.send(&b"STAT\r\n".repeat(limits::ERRORS_MAX as usize + 5));
-    let said = String::from_utf8(said).unwrap();
+    let mut session = new_session();
+    let replies = session.send(&b"STAT\r\n".repeat(limits::ERRORS_MAX as usize + 5));
+    let replies = String::from_utf8(replies).unwrap();
     assert_eq!(
-        said.matches("-ERR log in first").count(),
+        replies.matches("-ERR log in first").count(),
         limits::ERRORS_MAX as usize + 1
     );
-    assert!(said.ends_with("-ERR too many errors\r\n"));
+    assert!(replies.ends_with("-ERR too many errors\r\n"));
     assert_eq!(session.closed, Some(CloseReason::TooManyErrors));
     assert_eq!(session.send(b"QUIT\r\n"), b"");
 }
 
 #[test]
 fn a_few_unknown_commands_end_the_connection() {
-    let mut session = open();
+    let mut session = new_session();
     session.send(&b"User-Agent: x\r\n".repeat(limits::UNKNOWN_COMMANDS_MAX as usize));
     assert_eq!(session.closed, None);
     session.send(b"Host: x\r\n");
@@ -70,7 +73,7 @@ fn a_few_unknown_commands_end_the_connection() {
 }
 
 #[test]
-fn numbers_that_are_not_there_are_no_errors_of_the_client() {
+fn unknown_message_numbers_do_not_count_as_client_errors() {
     let mut session = Session::logged_in(&[]);
     session.send(&b"RETR 1\r\n".repeat(1_000));
     assert_eq!(session.closed, None);
@@ -78,7 +81,7 @@ fn numbers_that_are_not_there_are_no_errors_of_the_client() {
 
 #[test]
 fn a_long_list_and_many_commands_wait_for_the_client_to_read() {
-    let mut session = open();
+    let mut session = new_session();
     let server = &mut session.server;
     server.receive(b"USER ann\r\nPASS demo\r\nUIDL\r\nSTAT\r\n", session.now);
     assert!(matches!(server.next_event(), Some(Event::Auth(_))));
@@ -87,38 +90,38 @@ fn a_long_list_and_many_commands_wait_for_the_client_to_read() {
         maildrop.push(10, &format!("{number:070}")).unwrap();
     }
     server.log_in(maildrop).unwrap();
-    let (mut said, mut rounds) = (Vec::new(), 0);
+    let (mut replies, mut rounds) = (Vec::new(), 0);
     loop {
         assert_eq!(server.next_event(), None);
         let output = server.take_output();
-        assert!(output.len() < limits::OUTPUT_BYTES_PAUSE + limits::STATUS_BYTES_MAX);
+        assert!(output.len() < limits::OUTPUT_PAUSE_BYTES + limits::STATUS_BYTES_MAX);
         if output.is_empty() {
             break;
         }
-        said.extend_from_slice(&output);
+        replies.extend_from_slice(&output);
         rounds += 1;
     }
-    let said = String::from_utf8(said).unwrap();
-    assert!(rounds > 50 && said.ends_with("\r\n.\r\n+OK 50000 500000\r\n"));
-    assert_eq!(said.lines().count(), 1 + 1 + 1 + 50_000 + 1 + 1);
+    let replies = String::from_utf8(replies).unwrap();
+    assert!(rounds > 50 && replies.ends_with("\r\n.\r\n+OK 50000 500000\r\n"));
+    assert_eq!(replies.lines().count(), 1 + 1 + 1 + 50_000 + 1 + 1);
 }
 
 #[test]
-fn input_behind_an_open_question_waits_and_is_bounded() {
+fn input_during_a_pending_question_is_buffered_and_bounded() {
     let mut session = Session::logged_in(&[b"x"]);
     let server = &mut session.server;
     server.receive(b"RETR 1\r\n", session.now);
     assert!(matches!(server.next_event(), Some(Event::Retrieve { .. })));
     let flood = b"NOOP\r\n".repeat(10_000);
-    let taken = server.receive(&flood, session.now);
-    assert!(taken < flood.len() && !server.wants_input());
+    let consumed = server.receive(&flood, session.now);
+    assert!(consumed < flood.len() && !server.wants_input());
     assert_eq!(server.next_event(), None);
     assert!(server.take_output().is_empty());
 }
 
 #[test]
-fn a_log_in_is_waited_for_less_long_than_a_command() {
-    let session = open();
+fn login_timeout_is_shorter_than_idle_timeout() {
+    let session = new_session();
     let later = session.now + Duration::from_secs(60);
     assert_eq!(session.server.deadline(later), later + limits::LOGIN_TIMEOUT);
     let session = Session::logged_in(&[]);
@@ -126,18 +129,18 @@ fn a_log_in_is_waited_for_less_long_than_a_command() {
 }
 
 #[test]
-fn dripping_a_line_does_not_move_its_deadline() {
+fn sending_a_line_slowly_does_not_extend_its_deadline() {
     let mut session = Session::logged_in(&[]);
-    let begun = session.now;
+    let started_at = session.now;
     for byte in b"NOOP" {
         session.send(&[*byte]);
         session.now += Duration::from_secs(60);
     }
-    assert_eq!(session.server.deadline(session.now), begun + limits::IDLE_TIMEOUT);
+    assert_eq!(session.server.deadline(session.now), started_at + limits::IDLE_TIMEOUT);
 }
 
 #[test]
-fn silence_ends_without_a_word_and_without_deleting() {
+fn idle_timeout_closes_without_a_reply_and_without_deleting() {
     let mut session = Session::logged_in(&[b"x"]);
     session.send(b"DELE 1\r\n");
     session.server.time_out();
@@ -147,7 +150,7 @@ fn silence_ends_without_a_word_and_without_deleting() {
 }
 
 #[test]
-fn a_node_that_shuts_down_finishes_the_answer_under_way() {
+fn shutdown_finishes_the_reply_in_progress() {
     let mut session = Session::logged_in(&[b"x"]);
     session.server.receive(b"RETR 1\r\nDELE 1\r\n", session.now);
     assert!(matches!(session.server.next_event(), Some(Event::Retrieve { .. })));
@@ -161,7 +164,7 @@ fn a_node_that_shuts_down_finishes_the_answer_under_way() {
 }
 
 #[test]
-fn a_client_that_is_locked_out_hears_so_at_its_next_command_and_deletes_nothing() {
+fn locked_out_client_gets_an_error_at_its_next_command_and_deletes_nothing() {
     let mut session = Session::logged_in(&[b"x"]);
     session.send(b"DELE 1\r\n");
     session.server.lock_out();

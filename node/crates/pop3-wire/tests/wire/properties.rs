@@ -6,7 +6,7 @@ use proptest::prelude::*;
 
 /// Fragments that reach deep states of the machine, mixed with arbitrary bytes.
 fn any_input() -> impl Strategy<Value = Vec<u8>> {
-    let words = prop::sample::select(vec![
+    let fragments = prop::sample::select(vec![
         &b"USER ann\r\n"[..],
         b"USER busy\r\n",
         b"PASS demo\r\n",
@@ -35,14 +35,14 @@ fn any_input() -> impl Strategy<Value = Vec<u8>> {
         b" ",
     ]);
     let piece = prop_oneof![
-        8 => words.prop_map(<[u8]>::to_vec),
+        8 => fragments.prop_map(<[u8]>::to_vec),
         1 => prop::collection::vec(any::<u8>(), 0..300),
     ];
     prop::collection::vec(piece, 0..40).prop_map(|pieces| pieces.concat())
 }
 
 fn any_message() -> impl Strategy<Value = Vec<u8>> {
-    let words = prop::sample::select(vec![
+    let fragments = prop::sample::select(vec![
         &b"\r"[..],
         b"\n",
         b"\r\n",
@@ -54,7 +54,7 @@ fn any_message() -> impl Strategy<Value = Vec<u8>> {
         b"\xFF",
         b"\r\n.\r\n",
     ]);
-    prop::collection::vec(words, 0..30).prop_map(|words| words.concat())
+    prop::collection::vec(fragments, 0..30).prop_map(|fragments| fragments.concat())
 }
 
 fn any_config() -> impl Strategy<Value = Config> {
@@ -90,8 +90,8 @@ fn unstuff(reply: &[u8]) -> Option<Vec<u8>> {
     let mut rest = reply;
     loop {
         let end = rest.windows(2).position(|pair| pair == b"\r\n")? + 2;
-        let (line, after) = rest.split_at(end);
-        rest = after;
+        let (line, remainder) = rest.split_at(end);
+        rest = remainder;
         match line {
             b".\r\n" => return rest.is_empty().then_some(message),
             [b'.', line @ ..] | line => message.extend_from_slice(line),
@@ -103,7 +103,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(2_000))]
 
     #[test]
-    fn any_cutting_of_any_input_gives_the_same_replies_and_deletions(
+    fn input_chunking_does_not_change_replies_or_deletions(
         config in any_config(),
         input in any_input(),
         messages in prop::collection::vec(any_message(), 2),
@@ -112,7 +112,7 @@ proptest! {
         let messages: Vec<&[u8]> = messages.iter().map(Vec::as_slice).collect();
         let run = |cuts: &[usize]| {
             let mut session = Session::new(config.clone(), &messages);
-            session.step = cuts[0];
+            session.chunk_size = cuts[0];
             let (mut said, mut rest, mut cuts) = (Vec::new(), &input[..], cuts.iter().cycle());
             while !rest.is_empty() {
                 let (piece, after) = rest.split_at((*cuts.next().unwrap()).min(rest.len()));
@@ -132,7 +132,7 @@ proptest! {
         step in 1_usize..20,
     ) {
         let mut session = Session::logged_in(&[&message]);
-        session.step = step;
+        session.chunk_size = step;
         let reply = session.send(b"RETR 1\r\n");
         let status = format!("+OK {} octets\r\n", size_of(&message));
         let body = reply.strip_prefix(status.as_bytes());
@@ -142,9 +142,9 @@ proptest! {
     }
 
     #[test]
-    fn top_sends_a_beginning_of_the_message(message in any_message(), lines in 0_u64..6, step in 1_usize..20) {
+    fn top_sends_a_prefix_of_the_message(message in any_message(), lines in 0_u64..6, step in 1_usize..20) {
         let mut session = Session::logged_in(&[&message]);
-        session.step = step;
+        session.chunk_size = step;
         let reply = session.send(format!("TOP 1 {lines}\r\n").as_bytes());
         let body = reply.strip_prefix(b"+OK top of message follows\r\n".as_slice());
         let received = body.and_then(unstuff).unwrap();
@@ -162,7 +162,7 @@ proptest! {
     }
 
     #[test]
-    fn a_prefix_and_a_body_may_be_counted_apart(
+    fn prefix_and_body_sizes_can_be_summed(
         prefix in prop::collection::vec("[a-z]{1,5}: [a-z]{0,5}\r\n", 0..4),
         body in any_message(),
     ) {

@@ -13,7 +13,7 @@ fn with_tls() -> Session {
 }
 
 #[test]
-fn what_came_in_clear_text_behind_stls_is_never_read() {
+fn clear_text_pipelined_after_stls_is_discarded() {
     let session = play(
         with_tls(),
         "C: CAPA
@@ -49,7 +49,7 @@ fn what_came_in_clear_text_behind_stls_is_never_read() {
 }
 
 #[test]
-fn during_the_negotiation_the_machine_takes_nothing() {
+fn no_input_is_accepted_during_the_handshake() {
     let mut session = with_tls();
     let server = &mut session.server;
     server.receive(b"STLS\r\n", session.now);
@@ -63,20 +63,20 @@ fn during_the_negotiation_the_machine_takes_nothing() {
 }
 
 #[test]
-fn tls_that_cannot_be_started_leaves_the_connection_as_it_was() {
+fn refused_stls_leaves_the_connection_unchanged() {
     let mut session = with_tls();
     session.server.receive(b"STLS\r\n", session.now);
     assert_eq!(session.server.next_event(), Some(Event::StartTls));
     session.server.refuse(Refusal::TlsUnavailable).unwrap();
-    let said = session.send(b"QUIT\r\n");
+    let replies = session.send(b"QUIT\r\n");
     assert_eq!(
-        said,
+        replies,
         b"-ERR [SYS/TEMP] TLS cannot be started for now\r\n+OK goodbye\r\n"
     );
 }
 
 #[test]
-fn stls_is_not_offered_where_there_is_none() {
+fn stls_is_not_offered_without_tls() {
     play(
         Session::new(config(), &[]),
         "C: STLS

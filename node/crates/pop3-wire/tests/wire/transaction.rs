@@ -6,14 +6,14 @@ use pop3_wire::{CloseReason, Event, Machine, Maildrop, Refusal, WrongAnswer};
 const FIRST: &[u8] = b"A: b\r\n\r\n.dot\nline\rend";
 const SECOND: &[u8] = b"C: d\r\n\r\none\r\ntwo\r\nthree\r\n";
 
-fn two() -> Session {
+fn session_with_two_messages() -> Session {
     Session::logged_in(&[FIRST, SECOND])
 }
 
 #[test]
 fn sizes_and_ids_are_listed_for_all_and_for_one() {
     play(
-        two(),
+        session_with_two_messages(),
         "C: STAT
          S: +OK 2 50
          C: LIST
@@ -41,9 +41,9 @@ fn sizes_and_ids_are_listed_for_all_and_for_one() {
 
 #[test]
 fn a_message_is_sent_in_its_crlf_form_with_dots_stuffed() {
-    let mut session = two();
+    let mut session = session_with_two_messages();
     for step in [1, 2, 5, 100] {
-        session.step = step;
+        session.chunk_size = step;
         session = play(
             session,
             "C: RETR 1
@@ -59,9 +59,9 @@ fn a_message_is_sent_in_its_crlf_form_with_dots_stuffed() {
 }
 
 #[test]
-fn top_sends_the_header_and_so_many_lines_and_reads_no_further() {
-    let mut session = two();
-    session.step = 1;
+fn top_sends_the_header_and_requested_lines_and_reads_no_further() {
+    let mut session = session_with_two_messages();
+    session.chunk_size = 1;
     let session = play(
         session,
         "C: TOP 2 0
@@ -94,7 +94,7 @@ fn top_sends_the_header_and_so_many_lines_and_reads_no_further() {
 #[test]
 fn marked_messages_are_hidden_until_rset() {
     let session = play(
-        two(),
+        session_with_two_messages(),
         "C: DELE 1
          S: +OK message 1 marked as deleted
          C: DELE 1
@@ -127,7 +127,7 @@ fn marked_messages_are_hidden_until_rset() {
 #[test]
 fn pipelined_commands_are_answered_in_their_order() {
     let session = play(
-        two(),
+        session_with_two_messages(),
         "C: LIST
          C: DELE 2
          C: RETR 1
@@ -154,8 +154,8 @@ fn pipelined_commands_are_answered_in_their_order() {
 }
 
 #[test]
-fn a_commit_that_failed_is_said_to_have_failed() {
-    let mut session = two();
+fn failed_commit_is_reported_to_the_client() {
+    let mut session = session_with_two_messages();
     session.commit = Commit::Fails;
     let session = play(
         session,
@@ -168,8 +168,8 @@ fn a_commit_that_failed_is_said_to_have_failed() {
 }
 
 #[test]
-fn a_commit_of_unknown_outcome_is_answered_by_silence() {
-    let mut session = two();
+fn commit_with_unknown_outcome_closes_without_a_reply() {
+    let mut session = session_with_two_messages();
     session.commit = Commit::Uncertain;
     let mut session = play(
         session,
@@ -182,28 +182,28 @@ fn a_commit_of_unknown_outcome_is_answered_by_silence() {
 }
 
 #[test]
-fn a_message_that_breaks_off_is_never_ended() {
-    let mut session = two();
-    session.breaks_off = true;
-    let said = session.send(b"RETR 1\r\nNOOP\r\n");
-    assert_eq!(said, b"+OK 25 octets\r\nA: ");
+fn truncated_message_gets_no_terminating_dot() {
+    let mut session = session_with_two_messages();
+    session.truncates_messages = true;
+    let replies = session.send(b"RETR 1\r\nNOOP\r\n");
+    assert_eq!(replies, b"+OK 25 octets\r\nA: ");
     assert_eq!(session.closed, Some(CloseReason::BySession));
 }
 
 #[test]
 fn a_message_that_cannot_be_read_is_refused() {
-    let mut session = two();
+    let mut session = session_with_two_messages();
     session.server.receive(b"RETR 1\r\n", session.now);
     let event = session.server.next_event();
     assert_eq!(event, Some(Event::Retrieve { index: 0, lines: None }));
     session.server.refuse(Refusal::Temporary).unwrap();
-    let said = session.send(b"NOOP\r\n");
-    assert_eq!(said, b"-ERR [SYS/TEMP] not possible for now, try later\r\n+OK\r\n");
+    let replies = session.send(b"NOOP\r\n");
+    assert_eq!(replies, b"-ERR [SYS/TEMP] not possible for now, try later\r\n+OK\r\n");
 }
 
 #[test]
-fn an_answer_that_fits_no_question_changes_nothing() {
-    let mut session = two();
+fn answer_without_a_matching_question_changes_nothing() {
+    let mut session = session_with_two_messages();
     let server = &mut session.server;
     assert_eq!(server.log_in(Maildrop::new()), Err(WrongAnswer));
     assert_eq!(server.begin_message(), Err(WrongAnswer));

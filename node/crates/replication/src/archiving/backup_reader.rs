@@ -101,10 +101,12 @@ impl BackupReader {
     /// # Errors
     /// Shelf errors.
     pub async fn snapshot(&self) -> Result<Option<StateSnapshot>, ShelfError> {
-        let hold = self.log_pins.pin(self.group(), self.applied());
-        let mut frozen = StateSnapshot::capture(&self.machine).await?;
-        frozen.iter_mut().for_each(|frozen| frozen.log_pin = Some(hold.clone()));
-        Ok(frozen)
+        let pin = self.log_pins.pin(self.group(), self.applied());
+        let mut state_snapshot = StateSnapshot::capture(&self.machine).await?;
+        state_snapshot
+            .iter_mut()
+            .for_each(|state_snapshot| state_snapshot.log_pin = Some(pin.clone()));
+        Ok(state_snapshot)
     }
 
     /// Reads the applied entries after a position, up to `bytes` or the next change of leader. Returns `None` if there are none
@@ -114,13 +116,13 @@ impl BackupReader {
     /// See [`BackupReadError`].
     pub async fn entries_after(
         &self,
-        after: LogPosition,
+        start: LogPosition,
         bytes: usize,
     ) -> Result<Option<CommittedEntries>, BackupReadError> {
         let machine = self.machine.clone();
-        let applied = self.run_io(move || applied_after(&machine, after.entry)).await??;
-        let (mut entries, mut first_ms, mut last, mut read) = (Vec::new(), None, after, 0);
-        'pages: while last.entry.index < applied && read < bytes {
+        let applied = self.run_io(move || applied_after(&machine, start.entry)).await??;
+        let (mut entries, mut first_ms, mut last, mut bytes_read) = (Vec::new(), None, start, 0);
+        'pages: while last.entry.index < applied && bytes_read < bytes {
             let (store, next) = (self.machine.store().clone(), LogIndex(last.entry.index.0 + 1));
             let page = self.run_io(move || {
                 let mut page = store.read_log(next..LogIndex(applied.0 + 1), READ_BYTES_MAX.min(bytes), true)?;
@@ -143,7 +145,7 @@ impl BackupReader {
                     last.time_ms = last.time_ms.max(command.log_time_ms);
                     first_ms.get_or_insert(last.time_ms);
                 }
-                read += stored.bytes();
+                bytes_read += stored.bytes();
                 entries.push(self.with_blob(stored).await?);
             }
         }
@@ -163,27 +165,27 @@ impl BackupReader {
     /// error.
     pub async fn blobs(
         &self,
-        of: &StateSnapshot,
+        snapshot: &StateSnapshot,
         blobs: &[LogIndex],
     ) -> Result<Vec<(LogIndex, Option<Bytes>)>, BackupReadError> {
-        let (store, wanted) = (self.machine.store().clone(), blobs.to_vec());
-        let read = run_throttled::<TokioTypes, _>(self.machine.store().shelf(), move || {
-            let (mut read, mut bytes) = (Vec::new(), 0);
-            for index in wanted {
+        let (store, indexes) = (self.machine.store().clone(), blobs.to_vec());
+        let records = run_throttled::<TokioTypes, _>(self.machine.store().shelf(), move || {
+            let (mut records, mut bytes) = (Vec::new(), 0);
+            for index in indexes {
                 let record = intact_record(store.shelf().label(), store.blob(index))?;
                 bytes += record.as_ref().map_or(0, Bytes::len);
-                read.push((index, record));
+                records.push((index, record));
                 if bytes >= COPY_BYTES_MAX {
                     break;
                 }
             }
-            Ok((read, bytes))
+            Ok((records, bytes))
         });
-        let mut read = read.await?;
-        for (index, record) in read.iter_mut().filter(|(_, record)| record.is_none()) {
-            *record = self.fetch(*index, of.position.entry.index).await?;
+        let mut records = records.await?;
+        for (index, record) in records.iter_mut().filter(|(_, record)| record.is_none()) {
+            *record = self.fetch(*index, snapshot.position.entry.index).await?;
         }
-        Ok(read)
+        Ok(records)
     }
 
     async fn with_blob(&self, stored: LogEntry) -> Result<(Bytes, Option<Bytes>), BackupReadError> {
@@ -239,7 +241,7 @@ fn applied_after(machine: &Machine, after: EntryId) -> Result<Result<LogIndex, B
     if applied.index <= after.index {
         return Ok(Err(BackupReadError::Recovered));
     }
-    let own = match store
+    let local_log_id = match store
         .read_log(after.index..LogIndex(after.index.0 + 1), 0, false)?
         .pop()
     {
@@ -249,7 +251,7 @@ fn applied_after(machine: &Machine, after: EntryId) -> Result<Result<LogIndex, B
             _ => return Ok(Err(BackupReadError::Purged)),
         },
     };
-    Ok(match entry_id(own) == after {
+    Ok(match entry_id(local_log_id) == after {
         true => Ok(applied.index),
         false => Err(BackupReadError::Recovered),
     })

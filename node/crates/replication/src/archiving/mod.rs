@@ -14,9 +14,9 @@ use shelf::{ShelfError, StateView};
 
 pub use self::backup_reader::{BackupReadError, BackupReader, CommittedEntries};
 pub use self::replay::{BaseLoader, Replay, ReplayError};
-pub use self::seed::{Rebootstrap, Seeder};
+pub use self::seed::{Rebootstrap, ReplicaSeeder};
 pub use self::state_snapshot::StateSnapshot;
-use crate::limits::TERMS_SKIPPED;
+use crate::limits::RECOVERY_TERM_GAP;
 use crate::raft::machine::Machine;
 use crate::raft::state_rows;
 use crate::types::LogId;
@@ -24,7 +24,7 @@ use crate::types::LogId;
 /// A number that increases with each recovery of the entry's group.
 #[must_use]
 pub fn timeline_of(entry: EntryId) -> u64 {
-    entry.term / TERMS_SKIPPED
+    entry.term / RECOVERY_TERM_GAP
 }
 
 fn entry_id(id: LogId) -> EntryId {

@@ -18,7 +18,7 @@ use crate::record::Record;
 use crate::types::{Entry, RequestOutcome};
 
 /// The tag of the snapshot in which the rows are staged.
-const TAG: &[u8] = b"base";
+const STAGING_TAG: &[u8] = b"base";
 
 /// Why a replay failed.
 #[derive(Clone, Debug, thiserror::Error)]
@@ -50,7 +50,10 @@ impl BaseLoader {
     /// Shelf errors.
     pub async fn add_rows(&self, rows: Vec<(Bytes, Bytes)>) -> Result<(), ShelfError> {
         let store = self.0.clone();
-        self.0.shelf().run_io(move || store.stage(TAG)?.put_state(rows)).await
+        self.0
+            .shelf()
+            .run_io(move || store.stage(STAGING_TAG)?.put_state(rows))
+            .await
     }
 
     /// Installs the rows as the replica's state. Their position must be `base`.
@@ -59,13 +62,13 @@ impl BaseLoader {
     /// [`ReplayError::Inconsistent`], or a shelf error.
     pub async fn finish(self, base: LogPosition, app: Arc<dyn StateMachine>) -> Result<Replay, ReplayError> {
         let (shelf, store) = (self.0.shelf(), self.0.clone());
-        let staged = shelf.run_io(move || store.stage(TAG)?.complete()).await?;
+        let staged = shelf.run_io(move || store.stage(STAGING_TAG)?.complete()).await?;
         durably(&self.0, |done| staged.install(base.entry.index, done)).await?;
         let store = self.0.clone();
         let open = move || {
             let machine = Machine::open(store, app, Arc::default())?;
-            let found = position_of(&machine, &machine.store().state_view()?)?;
-            Ok((machine, found))
+            let actual_position = position_of(&machine, &machine.store().state_view()?)?;
+            Ok((machine, actual_position))
         };
         match shelf.run_io(open).await? {
             (machine, Some(position)) if position == base => Ok(Replay { machine, position }),
@@ -177,7 +180,7 @@ impl Replay {
     /// # Errors
     /// Shelf errors.
     pub async fn snapshot(&self) -> Result<StateSnapshot, ReplayError> {
-        let frozen = StateSnapshot::capture(&self.machine).await?;
-        frozen.ok_or_else(|| ReplayError::Inconsistent("the state is empty".to_owned()))
+        let state_snapshot = StateSnapshot::capture(&self.machine).await?;
+        state_snapshot.ok_or_else(|| ReplayError::Inconsistent("the state is empty".to_owned()))
     }
 }

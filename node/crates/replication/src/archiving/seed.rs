@@ -15,7 +15,7 @@ use placement::GroupPlan;
 use shelf::{LogEntry, ReplicaStore, ShelfError, Staging};
 
 use super::{Replay, ReplayError, StateSnapshot, entry_id};
-use crate::limits::{APPLY_ENTRIES_MAX, TERMS_SKIPPED};
+use crate::limits::{APPLY_ENTRIES_MAX, RECOVERY_TERM_GAP};
 use crate::raft::{durably, sessions};
 use crate::record::{Record, encode_record};
 use crate::types::{
@@ -23,7 +23,7 @@ use crate::types::{
 };
 
 /// The tag of the snapshot that a replica stages.
-const TAG: &[u8] = b"seed";
+const STAGING_TAG: &[u8] = b"seed";
 
 /// The first entries that a group applies in a new cluster.
 pub struct Rebootstrap {
@@ -76,24 +76,27 @@ impl Replay {
     ///
     /// # Errors
     /// [`ReplayError::Inconsistent`] if there is no voter, or a shelf error.
-    pub async fn rebootstrap(&mut self, first: Rebootstrap) -> Result<Vec<Bytes>, ReplayError> {
-        let Some(&(node_id, _)) = first.members.voters.first() else {
+    pub async fn rebootstrap(&mut self, first_entries: Rebootstrap) -> Result<Vec<Bytes>, ReplayError> {
+        let Some(&(node_id, _)) = first_entries.members.voters.first() else {
             return Err(ReplayError::Inconsistent("the group's plan has no voter".to_owned()));
         };
-        let past = self.position();
-        let (term, time_ms) = (past.entry.term + TERMS_SKIPPED, past.time_ms.max(first.time_ms));
+        let past_position = self.position();
+        let (term, time_ms) = (
+            past_position.entry.term + RECOVERY_TERM_GAP,
+            past_position.time_ms.max(first_entries.time_ms),
+        );
         let leader_id = LeaderId { term, node_id };
-        let entries = (past.entry.index.0 + 1..).zip(first.payloads(term)?);
+        let entries = (past_position.entry.index.0 + 1..).zip(first_entries.payloads(term)?);
         let entries = entries.map(|(index, payload)| Entry {
             log_id: LogId { leader_id, index },
             payload,
         });
         let (entries, mut replies) = (Vec::from_iter(entries), Vec::new());
         for batch in entries.chunks(APPLY_ENTRIES_MAX) {
-            let stored = |entry: &Entry| LogEntry::new(LogIndex(entry.log_id.index), entry.to_record(), None);
+            let to_log_entry = |entry: &Entry| LogEntry::new(LogIndex(entry.log_id.index), entry.to_record(), None);
             let entry = entry_id(batch[batch.len() - 1].log_id);
-            let reached = LogPosition { entry, time_ms };
-            let outcomes = self.advance(batch.iter().map(stored).collect(), batch.to_vec(), reached);
+            let end_position = LogPosition { entry, time_ms };
+            let outcomes = self.advance(batch.iter().map(to_log_entry).collect(), batch.to_vec(), end_position);
             replies.extend(outcomes.await?.into_iter().filter_map(|outcome| match outcome {
                 RequestOutcome::Reply { reply, .. } => Some(reply),
                 _ => None,
@@ -104,12 +107,12 @@ impl Replay {
 }
 
 /// New replicas of one group that have received its rows and are receiving its blobs.
-pub struct Seeder {
+pub struct ReplicaSeeder {
     stores: Vec<ReplicaStore>,
     last: LogId,
 }
 
-impl Seeder {
+impl ReplicaSeeder {
     /// Whether seeding is complete for a replica that has never run.
     #[must_use]
     pub fn is_done(store: &ReplicaStore) -> bool {
@@ -136,13 +139,13 @@ impl Seeder {
         };
         let index = entry.index.0;
         let last = LogId { leader_id, index };
-        let seeding = Self { stores, last };
+        let seeder = Self { stores, last };
         while let Some(mut rows) = state.next_rows().await? {
             // The nodes of these sessions will never retry a request.
             rows.retain(|(key, _)| !sessions::is_session_key(key));
-            seeding.stage_on_all(move |staging| staging.put_state(rows)).await?;
+            seeder.stage_on_all(move |staging| staging.put_state(rows)).await?;
         }
-        Ok(seeding)
+        Ok(seeder)
     }
 
     /// Adds the records of blobs, which the caller has checked.
@@ -165,7 +168,10 @@ impl Seeder {
         };
         for store in &self.stores {
             let task_store = store.clone();
-            let staged = store.shelf().run_io(move || task_store.stage(TAG)?.complete()).await?;
+            let staged = store
+                .shelf()
+                .run_io(move || task_store.stage(STAGING_TAG)?.complete())
+                .await?;
             durably(store, |done| staged.install(upto, done)).await?;
             durably(store, |done| store.purge(upto, self.last.to_record(), done)).await?;
             durably(store, |done| store.save_vote(vote.to_record(), done)).await?;
@@ -180,7 +186,7 @@ impl Seeder {
     ) -> Result<(), ShelfError> {
         let steps = self.stores.iter().map(|store| {
             let (task_store, step) = (store.clone(), step.clone());
-            store.shelf().run_io(move || step(&task_store.stage(TAG)?))
+            store.shelf().run_io(move || step(&task_store.stage(STAGING_TAG)?))
         });
         futures::future::try_join_all(steps).await.map(drop)
     }

@@ -33,7 +33,7 @@ impl StateSnapshot {
     /// Snapshots the applied state. Returns `None` before the first entry.
     pub(super) async fn capture(machine: &Machine) -> Result<Option<Self>, ShelfError> {
         let (shelf, machine) = (machine.store().shelf(), machine.clone());
-        let freeze = move || {
+        let take_snapshot = move || {
             let view = machine.store().state_view()?;
             let level = level_of(&view).map_err(|error| error.into_shelf_error(machine.store()))?;
             Ok(position_of(&machine, &view)?.map(|position| Self {
@@ -46,7 +46,7 @@ impl StateSnapshot {
                 log_pin: None,
             }))
         };
-        shelf.run_io(freeze).await
+        shelf.run_io(take_snapshot).await
     }
 
     /// The next page of keys and values, ascending, about 1 MiB. Returns `None` after the last page.

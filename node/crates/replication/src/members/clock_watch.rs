@@ -11,7 +11,7 @@ use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
 
 use super::Groups;
-use crate::limits::{HAND_OVER_RETRY_MS, LEADERLESS_MS};
+use crate::limits::{FAILOVER_RETRY_INTERVAL_MS, LEADERLESS_TIMEOUT_MS};
 use crate::peers::ClockStatus;
 use crate::types::{GroupTypes, InstantOf};
 
@@ -38,9 +38,9 @@ impl<C: GroupTypes> Groups<C> {
     pub(super) fn check_clock(&self, watch: &mut ClockWatch<C>) {
         let status = self.peers.timeline().status();
         log_status_change(watch.last_status, status);
-        let was_off = std::mem::replace(&mut watch.last_status, status).is_off;
-        if !status.is_off {
-            if was_off {
+        let was_skewed = std::mem::replace(&mut watch.last_status, status).is_skewed;
+        if !status.is_skewed {
+            if was_skewed {
                 self.replicas
                     .all()
                     .iter()
@@ -52,41 +52,41 @@ impl<C: GroupTypes> Groups<C> {
         let health = self.peers.health().clone();
         for replica in self.replicas.all() {
             let group = replica.group();
-            let is_led = replica.leader().is_some_and(|(_, place)| !health.is_bad(place));
-            let led = watch.last_led_at.entry(group).or_insert_with(C::now);
-            if is_led {
-                *led = C::now();
+            let has_healthy_leader = replica.leader().is_some_and(|(_, place)| !health.is_bad(place));
+            let led_at = watch.last_led_at.entry(group).or_insert_with(C::now);
+            if has_healthy_leader {
+                *led_at = C::now();
             }
-            let leaderless = led.elapsed() >= Duration::from_millis(LEADERLESS_MS);
-            replica.set_campaigns(leaderless);
+            let is_leaderless = led_at.elapsed() >= Duration::from_millis(LEADERLESS_TIMEOUT_MS);
+            replica.set_campaigns(is_leaderless);
             if !replica.leads() {
                 continue;
             }
-            let retry = Duration::from_millis(HAND_OVER_RETRY_MS);
+            let retry_interval = Duration::from_millis(FAILOVER_RETRY_INTERVAL_MS);
             if watch
                 .last_transfer_at
                 .get(&group)
-                .is_none_or(|at| at.elapsed() >= retry)
+                .is_none_or(|transferred_at| transferred_at.elapsed() >= retry_interval)
             {
                 watch.last_transfer_at.insert(group, C::now());
-                let unfit = self.peers.unfit_to_lead();
-                drop(C::spawn(async move { replica.hand_over(unfit).await }));
+                let is_unfit = self.peers.unfit_to_lead();
+                drop(C::spawn(async move { replica.hand_over(is_unfit).await }));
             }
         }
     }
 }
 
 /// Logs changes of the clock status.
-fn log_status_change(before: ClockStatus, now: ClockStatus) {
-    match (before.is_off, now.is_off) {
+fn log_status_change(previous: ClockStatus, current: ClockStatus) {
+    match (previous.is_skewed, current.is_skewed) {
         (false, true) => tracing::error!(
-            ahead_ms = now.ahead_ms,
+            ahead_ms = current.ahead_ms,
             "this node's clock differs from the other nodes' clocks; it will not lead until the clock is corrected"
         ),
         (true, false) => tracing::info!("this node's clock is correct again"),
         _ => {}
     }
-    match (before.jumped_ms, now.jumped_ms) {
+    match (previous.jumped_ms, current.jumped_ms) {
         (None, Some(jumped_ms)) => tracing::error!(
             jumped_ms,
             "this node's clock has jumped; expiry ignores the new time until it is confirmed"

@@ -11,9 +11,9 @@ use mail_model::{GroupId, LogIndex, ReplicaId};
 use placement::Members;
 
 use super::Groups;
-use crate::limits::{ATTEMPT_MS, DIGEST_MS};
+use crate::limits::{ATTEMPT_TIMEOUT_MS, DIGEST_TIMEOUT_MS};
 use crate::raft::digest::Digest;
-use crate::replicas::{Replica, Roster};
+use crate::replicas::{MemberList, Replica};
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::{CommandKind, GroupTypes, ReplicaPlace};
@@ -66,18 +66,20 @@ impl Comparison {
         for digest in voters.clone().filter_map(|id| self.digests.get(id)) {
             *counts.entry(*digest).or_default() += 1;
         }
-        let (most, _) = counts
+        let (majority_digest, _) = counts
             .into_iter()
             .find(|(_, count)| count * 2 > voters.clone().count())?;
-        let is_divergent = |id: &ReplicaId| self.digests.get(id).is_some_and(|digest| *digest != most);
+        let is_divergent = |id: &ReplicaId| self.digests.get(id).is_some_and(|digest| *digest != majority_digest);
         let divergent = self.members.iter().filter(|(id, _)| is_divergent(id));
         Some(divergent.map(|(id, (place, _))| (*id, *place)).collect())
     }
 }
 
-fn members_in(roster: &Roster) -> Members {
-    let members = roster.iter();
-    members.map(|(id, place, votes)| (*id, (*place, votes.any()))).collect()
+fn members_in(member_list: &MemberList) -> Members {
+    let members = member_list.iter();
+    members
+        .map(|(id, place, votes)| (*id, (*place, votes.is_voter())))
+        .collect()
 }
 
 impl<C: GroupTypes> Groups<C> {
@@ -94,10 +96,10 @@ impl<C: GroupTypes> Groups<C> {
 
     /// Resumes the running comparison if the members are unchanged, or starts a new one.
     pub(super) async fn compare_members(&self, leader: &Replica<C>) -> Result<Comparison, String> {
-        let roster = leader.members();
-        let members = members_in(&roster);
-        let running = leader.comparing().clone();
-        let index = match running.filter(|(_, those)| members_in(those) == members) {
+        let member_list = leader.members();
+        let members = members_in(&member_list);
+        let running_comparison = leader.running_comparison().clone();
+        let index = match running_comparison.filter(|(_, compared_roster)| members_in(compared_roster) == members) {
             Some((index, _)) => index,
             None => {
                 let check = self.requests.internal_command(leader.group(), CommandKind::Check);
@@ -109,24 +111,24 @@ impl<C: GroupTypes> Groups<C> {
             requests.map(|(id, (place, _))| async move { Some((*id, self.request_digest(*id, *place, index).await?)) });
         let answers: Vec<_> = join_all(requests).await.into_iter().flatten().collect();
         let digests = answers.iter().filter_map(|(id, digest)| Some((*id, (*digest)?)));
-        let under_way = answers.iter().filter(|(_, digest)| digest.is_none()).map(|(id, _)| *id);
-        let compared = Comparison {
+        let pending = answers.iter().filter(|(_, digest)| digest.is_none()).map(|(id, _)| *id);
+        let comparison = Comparison {
             index,
             digests: digests.collect(),
-            in_progress: under_way.collect(),
+            in_progress: pending.collect(),
             members,
         };
-        *leader.comparing() = (!compared.is_finished()).then_some((index, roster));
-        Ok(compared)
+        *leader.running_comparison() = (!comparison.is_finished()).then_some((index, member_list));
+        Ok(comparison)
     }
 
     /// Returns `None` if the replica does not answer, and `Some(None)` if it is still computing.
-    async fn request_digest(&self, of: ReplicaId, place: ReplicaPlace, index: LogIndex) -> Option<Option<Digest>> {
+    async fn request_digest(&self, replica: ReplicaId, place: ReplicaPlace, index: LogIndex) -> Option<Option<Digest>> {
         if self.peers.health().is_bad(place) {
             return None;
         }
-        let frame = rpc::write_request(&RequestRow::Digest { of, index }, &[]);
-        let timeout = Duration::from_millis(DIGEST_MS + ATTEMPT_MS);
+        let frame = rpc::write_request(&RequestRow::Digest { replica, index }, &[]);
+        let timeout = Duration::from_millis(DIGEST_TIMEOUT_MS + ATTEMPT_TIMEOUT_MS);
         let reply = self.peers.call_place(place, Class::Log, frame, timeout).await;
         match rpc::read_reply(&reply.ok()?) {
             Ok((ReplyRow::Digest { digest: hash, level }, _)) => Some(Some(Digest { level, hash })),
@@ -182,17 +184,17 @@ mod tests {
 
     #[test]
     fn replicas_that_differ_from_the_voter_majority_are_divergent() {
-        let odd_ones = |digests: &[Option<u8>]| {
-            let odd_ones = comparison(digests).divergent_replicas()?;
-            Some(odd_ones.into_iter().map(|(id, _)| id.0).collect::<Vec<_>>())
+        let divergent = |digests: &[Option<u8>]| {
+            let divergent = comparison(digests).divergent_replicas()?;
+            Some(divergent.into_iter().map(|(id, _)| id.0).collect::<Vec<_>>())
         };
-        assert_eq!(odd_ones(&[Some(7), Some(7), Some(7)]), Some(Vec::new()));
-        assert_eq!(odd_ones(&[Some(7), Some(9), Some(7)]), Some(vec![2]));
-        assert_eq!(odd_ones(&[Some(7), Some(8), Some(9)]), None);
-        let nobody_knows = odd_ones(&[Some(7), Some(9), None]);
-        assert_eq!(nobody_knows, None, "either of the two may be right");
-        let copied = odd_ones(&[Some(7), Some(9), None, Some(7)]);
-        assert_eq!(copied, None, "the fourth has its state from the first");
+        assert_eq!(divergent(&[Some(7), Some(7), Some(7)]), Some(Vec::new()));
+        assert_eq!(divergent(&[Some(7), Some(9), Some(7)]), Some(vec![2]));
+        assert_eq!(divergent(&[Some(7), Some(8), Some(9)]), None);
+        let without_majority = divergent(&[Some(7), Some(9), None]);
+        assert_eq!(without_majority, None, "either of the two may be right");
+        let with_learner = divergent(&[Some(7), Some(9), None, Some(7)]);
+        assert_eq!(with_learner, None, "the fourth has its state from the first");
         assert!(comparison(&[Some(7), Some(7)]).is_equal() && !comparison(&[Some(7), Some(8)]).is_equal());
     }
 }

@@ -18,7 +18,7 @@ use openraft::type_config::TypeConfigExt;
 
 use super::Groups;
 use super::clock_watch::ClockWatch;
-use crate::limits::{HAND_OVER_RETRY_MS, LIVENESS_MS};
+use crate::limits::{FAILOVER_RETRY_INTERVAL_MS, LIVENESS_INTERVAL_MS};
 use crate::record::VoteRow;
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
@@ -27,9 +27,13 @@ use crate::types::{GroupTypes, InstantOf, LeaderId, LogId, ReplicaPlace, Vote};
 /// Chooses the next leader among the voters that answered and whose log is long enough to win a majority of `voters`. Prefers a
 /// fit voter, then the longest log, then the lowest id. Returns `None` if there is no candidate.
 fn choose_leader(voters: &[(ReplicaId, Votes)], answers: &[(ReplicaId, Option<LogId>, bool)]) -> Option<ReplicaId> {
-    let would_win = |of: &Option<LogId>| {
-        let votes_for_it = |id| answers.iter().any(|(voter, last, _)| voter == id && last <= of);
-        is_majority(voters.iter().map(|(id, votes)| (*votes, votes_for_it(id))))
+    let would_win = |candidate_last: &Option<LogId>| {
+        let grants_vote = |id| {
+            answers
+                .iter()
+                .any(|(voter, last, _)| voter == id && last <= candidate_last)
+        };
+        is_majority(voters.iter().map(|(id, votes)| (*votes, grants_vote(id))))
     };
     answers
         .iter()
@@ -40,27 +44,29 @@ fn choose_leader(voters: &[(ReplicaId, Votes)], answers: &[(ReplicaId, Option<Lo
 
 /// Starts failover for groups whose leader has failed or is on a node with a wrong clock.
 pub(super) async fn run_failover<C: GroupTypes>(groups: Weak<Groups<C>>) {
-    let retry = Duration::from_millis(HAND_OVER_RETRY_MS);
+    let retry_interval = Duration::from_millis(FAILOVER_RETRY_INTERVAL_MS);
     // When this node starts failover for each group, unless the group has a healthy leader by then.
-    let mut due: HashMap<GroupId, InstantOf<C>> = HashMap::new();
+    let mut failover_at: HashMap<GroupId, InstantOf<C>> = HashMap::new();
     let mut clock = ClockWatch::default();
     loop {
         let Some(groups) = groups.upgrade() else { return };
         let last_health = groups.peers.health().clone();
         groups.check_clock(&mut clock);
         let leaderless = groups.groups_needing_failover();
-        due.retain(|group, _| leaderless.contains_key(group));
+        failover_at.retain(|group, _| leaderless.contains_key(group));
         for (group, rank) in leaderless {
-            let due = due.entry(group).or_insert_with(|| C::now() + retry * rank);
-            if *due > C::now() {
+            let failover_at = failover_at
+                .entry(group)
+                .or_insert_with(|| C::now() + retry_interval * rank);
+            if *failover_at > C::now() {
                 continue;
             }
-            *due = C::now() + retry;
+            *failover_at = C::now() + retry_interval;
             let groups = groups.clone();
             drop(C::spawn(async move { groups.fail_over(group).await }));
         }
         let health_changed = groups.peers.wait_for_change(&last_health);
-        let _ = C::timeout(Duration::from_millis(LIVENESS_MS), health_changed).await;
+        let _ = C::timeout(Duration::from_millis(LIVENESS_INTERVAL_MS), health_changed).await;
     }
 }
 
@@ -74,28 +80,28 @@ impl<C: GroupTypes> Groups<C> {
         if health.is_all_healthy() {
             return ranks;
         }
-        let unfit = self.peers.unfit_to_lead();
+        let is_unfit = self.peers.unfit_to_lead();
         for replica in self.replicas.all() {
-            let Some((_, leader, leads)) = replica.leader_or_candidate() else {
+            let Some((_, leader, is_elected)) = replica.leader_or_candidate() else {
                 continue;
             };
-            if leads && !health.is_unfit(leader) {
+            if is_elected && !health.is_unfit(leader) {
                 continue;
             }
-            let is_bad = health.is_bad(leader);
-            let may_lead = |place| match leads && !is_bad {
-                true => !unfit(place),
+            let has_leader_failed = health.is_bad(leader);
+            let may_lead = |place| match is_elected && !has_leader_failed {
+                true => !is_unfit(place),
                 false => !health.is_bad(place),
             };
             let members = replica.members().into_iter();
             let mut eligible: Vec<ReplicaId> = members
-                .filter(|(_, place, votes)| votes.any() && may_lead(*place))
+                .filter(|(_, place, votes)| votes.is_voter() && may_lead(*place))
                 .map(|(id, ..)| id)
                 .collect();
             eligible.sort_unstable();
             if let Some(rank) = eligible.iter().position(|id| *id == replica.id()) {
                 // Allow time for an election that may still succeed.
-                let rank = u32::try_from(rank).unwrap_or(u32::MAX) + u32::from(!leads && !is_bad);
+                let rank = u32::try_from(rank).unwrap_or(u32::MAX) + u32::from(!is_elected && !has_leader_failed);
                 ranks.entry(replica.group()).or_insert(rank);
             }
         }
@@ -108,22 +114,22 @@ impl<C: GroupTypes> Groups<C> {
             return;
         };
         let current_vote = replica.current_vote();
-        let voters = replica.members().into_iter().filter(|(_, _, votes)| votes.any());
+        let voters = replica.members().into_iter().filter(|(_, _, votes)| votes.is_voter());
         let voters: Vec<_> = voters.collect();
-        let healthy = voters.iter().filter(|(_, place, _)| !health.is_bad(*place));
-        let replies = join_all(healthy.map(|(id, place, _)| self.request_log_end(*id, *place))).await;
+        let healthy_voters = voters.iter().filter(|(_, place, _)| !health.is_bad(*place));
+        let replies = join_all(healthy_voters.map(|(id, place, _)| self.request_log_end(*id, *place))).await;
         let replies: Vec<_> = replies.into_iter().flatten().collect();
-        let unfit = self.peers.unfit_to_lead();
-        let ends: Vec<_> = replies
+        let is_unfit = self.peers.unfit_to_lead();
+        let log_ends: Vec<_> = replies
             .iter()
-            .map(|(id, place, last, _)| (*id, *last, !unfit(*place)))
+            .map(|(id, place, last, _)| (*id, *last, !is_unfit(*place)))
             .collect();
         let votes: Vec<_> = voters.iter().map(|(id, _, votes)| (*id, *votes)).collect();
-        let Some(leader) = choose_leader(&votes, &ends) else {
+        let Some(leader) = choose_leader(&votes, &log_ends) else {
             tracing::warn!(%group, "failover failed: the leader is unhealthy and too few voters answer");
             return;
         };
-        let is_fit = ends.iter().any(|(id, _, is_fit)| *id == leader && *is_fit);
+        let is_fit = log_ends.iter().any(|(id, _, is_fit)| *id == leader && *is_fit);
         if !is_fit && replica.leader().is_some_and(|(_, place)| !health.is_bad(place)) {
             // An unfit leader stays until a fit voter has caught up.
             return;
@@ -131,10 +137,10 @@ impl<C: GroupTypes> Groups<C> {
         tracing::info!(%group, %leader, "the leader is unhealthy, asking another replica to lead");
         // A voter that missed the last election still follows the previous leader, which may itself have voted since.
         let is_deposed = |leader: LeaderId| {
-            let own = replies.iter().find(|(id, ..)| *id == leader.node_id);
+            let leader_reply = replies.iter().find(|(id, ..)| *id == leader.node_id);
             let is_bad = |place: &ReplicaPlace| health.is_bad(*place);
             leader == current_vote.leader_id
-                || own.is_some_and(|(_, _, _, vote)| vote.leader_id != leader)
+                || leader_reply.is_some_and(|(_, _, _, vote)| vote.leader_id != leader)
                 || voters
                     .iter()
                     .any(|(id, place, _)| *id == leader.node_id && is_bad(place))
@@ -144,9 +150,9 @@ impl<C: GroupTypes> Groups<C> {
             .filter(|(_, _, _, vote)| is_deposed(vote.leader_id))
             .copied();
         // Contact the new leader last, after the other voters have released the old leader.
-        let (next, others): (Vec<_>, Vec<_>) = replies.partition(|(id, ..)| *id == leader);
-        for wave in [others, next] {
-            let transfers = wave.into_iter();
+        let (new_leader, other_voters): (Vec<_>, Vec<_>) = replies.partition(|(id, ..)| *id == leader);
+        for batch in [other_voters, new_leader] {
+            let transfers = batch.into_iter();
             join_all(transfers.map(|(to, place, _, vote)| self.send_transfer(to, place, vote, leader))).await;
         }
     }
@@ -166,8 +172,8 @@ impl<C: GroupTypes> Groups<C> {
         id: ReplicaId,
         place: ReplicaPlace,
     ) -> Option<(Option<LogId>, Vote, bool)> {
-        let frame = rpc::write_request(&RequestRow::LogEnd { of: id }, &[]);
-        let timeout = Duration::from_millis(HAND_OVER_RETRY_MS);
+        let frame = rpc::write_request(&RequestRow::LogEnd { replica: id }, &[]);
+        let timeout = Duration::from_millis(FAILOVER_RETRY_INTERVAL_MS);
         let reply = self.peers.call(place.node, Class::Vote, frame, timeout).await.ok()?;
         let (
             ReplyRow::LogEnd {
@@ -189,7 +195,7 @@ impl<C: GroupTypes> Groups<C> {
             from: VoteRow::from(&held_vote),
             leader,
         };
-        let timeout = Duration::from_millis(HAND_OVER_RETRY_MS);
+        let timeout = Duration::from_millis(FAILOVER_RETRY_INTERVAL_MS);
         // A voter that does not answer follows the old leader until its election timeout. The other voters may still form a
         // majority.
         let frame = rpc::write_request(&row, &[]);
@@ -201,7 +207,7 @@ impl<C: GroupTypes> Groups<C> {
 mod tests {
     use super::*;
 
-    fn at(term: u64, index: u64) -> Option<LogId> {
+    fn log_id_at(term: u64, index: u64) -> Option<LogId> {
         let leader_id = LeaderId {
             term,
             node_id: ReplicaId(1),
@@ -217,29 +223,38 @@ mod tests {
     #[test]
     fn failover_picks_the_longest_log_and_needs_a_majority() {
         let (one, two, three) = (ReplicaId(1), ReplicaId(2), ReplicaId(3));
-        let (fit, of_three, of_five) = (true, voters(3), voters(5));
-        assert_eq!(choose_leader(&of_three, &[(one, at(1, 9), fit)]), None);
+        let (fit, three_voters, five_voters) = (true, voters(3), voters(5));
+        assert_eq!(choose_leader(&three_voters, &[(one, log_id_at(1, 9), fit)]), None);
         assert_eq!(
-            choose_leader(&of_three, &[(one, at(1, 9), fit), (two, at(2, 3), fit)]),
+            choose_leader(
+                &three_voters,
+                &[(one, log_id_at(1, 9), fit), (two, log_id_at(2, 3), fit)]
+            ),
             Some(two)
         );
         assert_eq!(
-            choose_leader(&of_three, &[(three, at(2, 3), fit), (two, at(2, 3), fit)]),
+            choose_leader(
+                &three_voters,
+                &[(three, log_id_at(2, 3), fit), (two, log_id_at(2, 3), fit)]
+            ),
             Some(two)
         );
         assert_eq!(
-            choose_leader(&of_five, &[(one, at(1, 1), fit), (two, at(1, 2), fit)]),
+            choose_leader(
+                &five_voters,
+                &[(one, log_id_at(1, 1), fit), (two, log_id_at(1, 2), fit)]
+            ),
             None
         );
         // Joint change from voters one and three to all three voters: no leader can win without both of the old voters.
-        let mut growing = of_three;
+        let mut growing = three_voters;
         growing[1].1 = Votes { old: false, new: true };
         assert_eq!(
-            choose_leader(&growing, &[(one, at(1, 9), fit), (two, at(1, 9), fit)]),
+            choose_leader(&growing, &[(one, log_id_at(1, 9), fit), (two, log_id_at(1, 9), fit)]),
             None
         );
         assert_eq!(
-            choose_leader(&growing, &[(one, at(1, 9), fit), (three, at(1, 8), fit)]),
+            choose_leader(&growing, &[(one, log_id_at(1, 9), fit), (three, log_id_at(1, 8), fit)]),
             Some(one)
         );
     }
@@ -248,11 +263,11 @@ mod tests {
     fn voter_with_a_wrong_clock_is_chosen_only_as_last_resort() {
         let (one, two, three) = (ReplicaId(1), ReplicaId(2), voters(3));
         assert_eq!(
-            choose_leader(&three, &[(one, at(2, 3), false), (two, at(2, 3), true)]),
+            choose_leader(&three, &[(one, log_id_at(2, 3), false), (two, log_id_at(2, 3), true)]),
             Some(two)
         );
         assert_eq!(
-            choose_leader(&three, &[(one, at(2, 3), false), (two, at(2, 2), true)]),
+            choose_leader(&three, &[(one, log_id_at(2, 3), false), (two, log_id_at(2, 2), true)]),
             Some(one)
         );
     }
@@ -261,16 +276,26 @@ mod tests {
     fn failover_prefers_a_fit_voter_among_those_that_can_win() {
         let (one, two, three) = (ReplicaId(1), ReplicaId(2), ReplicaId(3));
         // The unfit leader is ahead, as usual for a leader, but the other voters form a majority.
-        let answers = [(one, at(2, 9), false), (two, at(2, 7), true), (three, at(2, 8), true)];
+        let answers = [
+            (one, log_id_at(2, 9), false),
+            (two, log_id_at(2, 7), true),
+            (three, log_id_at(2, 8), true),
+        ];
         assert_eq!(choose_leader(&voters(3), &answers), Some(three));
         // With two voters the unfit leader's vote is needed, so the other voter must catch up first.
-        let two_of_them = voters(2);
+        let two_voters = voters(2);
         assert_eq!(
-            choose_leader(&two_of_them, &[(one, at(2, 9), false), (two, at(2, 8), true)]),
+            choose_leader(
+                &two_voters,
+                &[(one, log_id_at(2, 9), false), (two, log_id_at(2, 8), true)]
+            ),
             Some(one)
         );
         assert_eq!(
-            choose_leader(&two_of_them, &[(one, at(2, 9), false), (two, at(2, 9), true)]),
+            choose_leader(
+                &two_voters,
+                &[(one, log_id_at(2, 9), false), (two, log_id_at(2, 9), true)]
+            ),
             Some(two)
         );
     }

@@ -9,7 +9,7 @@ use futures::future::join_all;
 use mail_model::{GroupId, Level, LevelMark, ReplicaId, is_majority};
 
 use super::Groups;
-use crate::limits::ATTEMPT_MS;
+use crate::limits::ATTEMPT_TIMEOUT_MS;
 use crate::record::encode_record;
 use crate::replicas::{ProposalResult, Replica};
 use crate::rpc::{self, ReplyRow, RequestRow};
@@ -22,12 +22,12 @@ impl<C: GroupTypes> Groups<C> {
     ///
     /// # Errors
     /// The reason for the failure. The group keeps its level, and a later retry may succeed.
-    pub(crate) async fn raise_level(&self, group: GroupId, allowed: Level) -> Result<Option<Level>, String> {
+    pub(crate) async fn raise_level(&self, group: GroupId, cluster_level: Level) -> Result<Option<Level>, String> {
         let Some(leader) = self.replicas.leader_of(group) else {
             return Ok(None);
         };
         let current = leader.machine().level();
-        if current >= allowed {
+        if current >= cluster_level {
             return Ok(Some(current));
         }
         let mark = LevelMark::of(current.next());
@@ -56,8 +56,11 @@ impl<C: GroupTypes> Groups<C> {
         let mut answers = Vec::with_capacity(members.len());
         for ((id, place, votes), answer) in members.iter().zip(join_all(requests).await) {
             match answer {
-                Some(ReplyRow::Newer { upto }) => {
-                    return Err(format!("node {} of replica {id} supports levels only up to {upto}", place.node));
+                Some(ReplyRow::Newer { max_level: upto }) => {
+                    return Err(format!(
+                        "node {} of replica {id} supports levels only up to {upto}",
+                        place.node
+                    ));
                 }
                 answer => answers.push((*votes, matches!(answer, Some(ReplyRow::Done)))),
             }
@@ -69,13 +72,18 @@ impl<C: GroupTypes> Groups<C> {
     }
 
     /// Returns `None` if the replica does not answer.
-    async fn request_level_admission(&self, of: ReplicaId, place: ReplicaPlace, mark: &LevelMark) -> Option<ReplyRow> {
+    async fn request_level_admission(
+        &self,
+        replica: ReplicaId,
+        place: ReplicaPlace,
+        mark: &LevelMark,
+    ) -> Option<ReplyRow> {
         if self.peers.health().is_bad(place) {
             return None;
         }
         let mark = mark.clone();
-        let frame = rpc::write_request(&RequestRow::Admit { of, mark }, &[]);
-        let timeout = Duration::from_millis(ATTEMPT_MS);
+        let frame = rpc::write_request(&RequestRow::Admit { replica, mark }, &[]);
+        let timeout = Duration::from_millis(ATTEMPT_TIMEOUT_MS);
         let reply = self.peers.call(place.node, Class::Log, frame, timeout).await.ok()?;
         rpc::read_reply(&reply).ok().map(|(row, _)| row)
     }

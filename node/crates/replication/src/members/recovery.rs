@@ -21,10 +21,10 @@ use openraft::type_config::TypeConfigExt;
 use shelf::{LogEntry, ReplicaStore, ShelfError};
 
 use super::Groups;
-use crate::limits::{MAJORITY_LOOK_MS, MAJORITY_LOOKS, TERMS_SKIPPED};
+use crate::limits::{MAJORITY_CHECK_INTERVAL_MS, MAJORITY_CHECKS, RECOVERY_TERM_GAP};
 use crate::raft::{durably, state_rows};
 use crate::record::Record;
-use crate::replicas::{Roster, StartError, members_of};
+use crate::replicas::{MemberList, StartError, members_of};
 use crate::types::{
     CommandKind, Entry, GroupTypes, Incarnation, LeaderId, LogCommand, LogId, Membership, ReplicaPlace, RequestId, Vote,
 };
@@ -46,7 +46,7 @@ pub struct Survivor {
     /// Log time of the last entry that the replica has applied, in milliseconds since 1970.
     pub written_ms: u64,
     /// The locations of the other members.
-    pub others: Vec<ReplicaPlace>,
+    pub other_members: Vec<ReplicaPlace>,
 }
 
 /// Why a group cannot be recovered from a replica of this node.
@@ -77,18 +77,18 @@ impl<C: GroupTypes> Groups<C> {
     /// A group's members according to a local replica, using a doubtful replica only as a fallback. Also includes planned
     /// replicas that the local replica does not list, because it missed their addition or they have yet to join. Those replicas
     /// may have a longer log.
-    async fn members_on_disk(&self, group: GroupId) -> Result<Roster, RecoveryError> {
-        let running = self.replicas.of_group(group).into_iter().next();
-        let mut members = match running {
-            Some(running) => running.members(),
+    async fn members_on_disk(&self, group: GroupId) -> Result<MemberList, RecoveryError> {
+        let running_replica = self.replicas.of_group(group).into_iter().next();
+        let mut members = match running_replica {
+            Some(running_replica) => running_replica.members(),
             None => {
-                let copy = self
+                let doubtful_replica = self
                     .replicas
                     .doubtful
                     .of_group(group)
                     .ok_or(RecoveryError::NotHere(group))?;
-                let shelf = copy.store.shelf().clone();
-                members_of(&shelf.run_io(move || copy.machine()?.membership()).await?)
+                let shelf = doubtful_replica.store.shelf().clone();
+                members_of(&shelf.run_io(move || doubtful_replica.machine()?.membership()).await?)
             }
         };
         let planned = self.replicas.plans.members(group);
@@ -96,16 +96,16 @@ impl<C: GroupTypes> Groups<C> {
             // The replica has lost even its membership.
             return Ok(planned);
         }
-        let known: BTreeSet<_> = members.iter().map(|(id, ..)| *id).collect();
-        let others = planned.into_iter().filter(|(id, ..)| !known.contains(id));
-        members.extend(others.map(|(id, place, _)| (id, place, Votes::NONE)));
+        let known_ids: BTreeSet<_> = members.iter().map(|(id, ..)| *id).collect();
+        let unlisted = planned.into_iter().filter(|(id, ..)| !known_ids.contains(id));
+        members.extend(unlisted.map(|(id, place, _)| (id, place, Votes::NONE)));
         Ok(members)
     }
 
     /// Returns the `members` that answer, and whether their non-doubtful voters form a majority. A majority of the planned
     /// members also counts, because a replica that missed a move knows only the old members. A plan with fewer voters is ignored,
     /// since such a plan results from retiring voters.
-    async fn poll_replicas(&self, group: GroupId, members: &Roster) -> (Vec<RespondingReplica>, bool) {
+    async fn poll_replicas(&self, group: GroupId, members: &MemberList) -> (Vec<RespondingReplica>, bool) {
         let requests = members.iter().map(|(replica, place, _)| async move {
             let (last, _, is_doubtful) = self.request_any_log_end(*replica, *place).await?;
             Some(RespondingReplica {
@@ -115,11 +115,17 @@ impl<C: GroupTypes> Groups<C> {
             })
         });
         let answers: Vec<RespondingReplica> = join_all(requests).await.into_iter().flatten().collect();
-        let is_trusted = |id| answers.iter().any(|copy| copy.replica == id && !copy.is_doubtful);
-        let are_majority = |of: &Roster| is_majority(of.iter().map(|(id, _, votes)| (*votes, is_trusted(*id))));
-        let seats = |of: &Roster| of.iter().filter(|(_, _, votes)| votes.new).count();
+        let is_trusted = |id| {
+            answers
+                .iter()
+                .any(|responder| responder.replica == id && !responder.is_doubtful)
+        };
+        let are_majority =
+            |roster: &MemberList| is_majority(roster.iter().map(|(id, _, votes)| (*votes, is_trusted(*id))));
+        let voter_count = |roster: &MemberList| roster.iter().filter(|(_, _, votes)| votes.new).count();
         let planned = self.replicas.plans.members(group);
-        let has_majority = are_majority(members) || seats(&planned) >= seats(members) && are_majority(&planned);
+        let has_majority =
+            are_majority(members) || voter_count(&planned) >= voter_count(members) && are_majority(&planned);
         (answers, has_majority)
     }
 
@@ -139,32 +145,32 @@ impl<C: GroupTypes> Groups<C> {
     pub(crate) async fn find_survivor(&self, group: GroupId) -> Result<Survivor, RecoveryError> {
         let members = self.members_on_disk(group).await?;
         let mut remaining = Vec::new();
-        for _ in 0..MAJORITY_LOOKS {
+        for _ in 0..MAJORITY_CHECKS {
             let (answers, has_majority) = self.poll_replicas(group, &members).await;
             if has_majority {
                 return Err(RecoveryError::HasMajority(group));
             }
             remaining = answers;
-            C::sleep(Duration::from_millis(MAJORITY_LOOK_MS)).await;
+            C::sleep(Duration::from_millis(MAJORITY_CHECK_INTERVAL_MS)).await;
         }
-        remaining.retain(|copy| !self.replicas.retired.contains(copy.replica));
+        remaining.retain(|responder| !self.replicas.retired.contains(responder.replica));
         // On a tie, prefer the replica that is not doubtful.
         let best = remaining
             .into_iter()
-            .max_by_key(|copy| (copy.last, !copy.is_doubtful, copy.replica));
+            .max_by_key(|responder| (responder.last, !responder.is_doubtful, responder.replica));
         let best = best.ok_or(RecoveryError::NotHere(group))?;
-        let local = self.replicas.start_spec(best.replica);
-        let local = local.ok_or(RecoveryError::NotHere(group))?;
-        let (place, shelf) = (local.place, local.store.shelf().clone());
-        let written_ms = shelf.run_io(move || local.machine()?.log_time()).await?;
-        let others = members.iter().filter(|(id, ..)| *id != best.replica);
+        let local_spec = self.replicas.start_spec(best.replica);
+        let local_spec = local_spec.ok_or(RecoveryError::NotHere(group))?;
+        let (place, shelf) = (local_spec.place, local_spec.store.shelf().clone());
+        let written_ms = shelf.run_io(move || local_spec.machine()?.log_time()).await?;
+        let other_rows = members.iter().filter(|(id, ..)| *id != best.replica);
         Ok(Survivor {
             replica: best.replica,
             group,
             place,
             is_doubtful: best.is_doubtful,
             written_ms,
-            others: others.map(|(_, place, _)| *place).collect(),
+            other_members: other_rows.map(|(_, place, _)| *place).collect(),
         })
     }
 
@@ -173,18 +179,18 @@ impl<C: GroupTypes> Groups<C> {
     /// # Errors
     /// The survivor's shelf fails, or the survivor does not restart.
     pub(crate) async fn recover_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
-        let copy = self.replicas.start_spec(survivor.replica);
-        let copy = copy.ok_or(RecoveryError::NotHere(survivor.group))?;
+        let spec = self.replicas.start_spec(survivor.replica);
+        let spec = spec.ok_or(RecoveryError::NotHere(survivor.group))?;
         self.replicas.remove(survivor.replica).await;
-        let first = copy.app.first_after_recovery(survivor.replica);
-        let first = first.map(|payload| (payload, self.peers.timeline().stamp_ms()));
-        let written = append_sole_membership(&copy.store, copy.place, first).await;
+        let first_command = spec.app.first_command_after_recovery(survivor.replica);
+        let first_command = first_command.map(|payload| (payload, self.peers.timeline().stamp_ms()));
+        let write_result = append_sole_membership(&spec.store, spec.place, first_command).await;
         // If the write failed, restore the replica's previous status.
-        match survivor.is_doubtful && written.is_err() {
-            true => self.replicas.doubtful.insert(copy),
-            false => self.replicas.run(copy).await?,
+        match survivor.is_doubtful && write_result.is_err() {
+            true => self.replicas.doubtful.insert(spec),
+            false => self.replicas.run(spec).await?,
         }
-        Ok(written?)
+        Ok(write_result?)
     }
 }
 
@@ -193,23 +199,23 @@ impl<C: GroupTypes> Groups<C> {
 async fn append_sole_membership(
     store: &ReplicaStore,
     place: ReplicaPlace,
-    first: Option<(Bytes, u64)>,
+    first_command: Option<(Bytes, u64)>,
 ) -> Result<(), ShelfError> {
     let task_store = store.clone();
     // Any staged snapshot belongs to the history that ends here.
-    let held = move || {
+    let position = move || {
         task_store
             .discard_staged()
             .and_then(|()| state_rows::durable_position(&task_store))
     };
-    let held = store.shelf().run_io(held).await?;
+    let position = store.shelf().run_io(position).await?;
     let terms = [
-        held.vote.map(|vote| vote.term),
-        held.last.map(|last| last.leader_id.term),
+        position.vote.map(|vote| vote.term),
+        position.last.map(|last| last.leader_id.term),
     ];
     let node_id = store.id();
     let leader_id = LeaderId {
-        term: terms.into_iter().flatten().max().unwrap_or(0) + TERMS_SKIPPED,
+        term: terms.into_iter().flatten().max().unwrap_or(0) + RECOVERY_TERM_GAP,
         node_id,
     };
     let vote = Vote {
@@ -218,11 +224,11 @@ async fn append_sole_membership(
     };
     durably(store, |done| store.save_vote(vote.to_record(), done)).await?;
 
-    let alone = Membership::new(vec![BTreeSet::from([node_id])], BTreeMap::from([(node_id, place)]));
-    let membership = EntryPayload::Membership(alone.expect("the only voter has a location"));
-    let commands = first.map(|(payload, log_time_ms)| session_commands(leader_id.term, payload, log_time_ms));
+    let sole_membership = Membership::new(vec![BTreeSet::from([node_id])], BTreeMap::from([(node_id, place)]));
+    let membership = EntryPayload::Membership(sole_membership.expect("the only voter has a location"));
+    let commands = first_command.map(|(payload, log_time_ms)| session_commands(leader_id.term, payload, log_time_ms));
     let commands = commands.into_iter().flatten().map(EntryPayload::Normal);
-    let next = held.last.map_or(0, |last| last.index + 1);
+    let next = position.last.map_or(0, |last| last.index + 1);
     let entries = (next..).zip(std::iter::once(membership).chain(commands));
     let entries = entries.map(|(index, payload)| {
         let log_id = LogId { leader_id, index };
@@ -246,14 +252,14 @@ fn session_commands(term: u64, payload: Bytes, log_time_ms: u64) -> [LogCommand;
         counter: 1,
         acked_below: 1,
     };
-    let opened = LogCommand {
+    let open_session = LogCommand {
         log_time_ms,
         ..LogCommand::without_payload(CommandKind::OpenSession, request)
     };
     let command = LogCommand {
         kind: CommandKind::App,
         payload,
-        ..opened.clone()
+        ..open_session.clone()
     };
-    [opened, command]
+    [open_session, command]
 }

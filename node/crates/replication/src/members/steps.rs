@@ -17,7 +17,7 @@ use openraft::type_config::TypeConfigExt;
 use placement::Members;
 
 use super::{Comparison, Groups};
-use crate::limits::{BEHIND_MAX, MEMBERS_MS};
+use crate::limits::{LEARNER_LAG_MAX, MEMBER_CHANGE_TIMEOUT_MS};
 use crate::replicas::{Replica, ReplicaStatus};
 use crate::types::{GroupTypes, Membership, ReplicaPlace, StoredMembership};
 
@@ -71,24 +71,26 @@ enum Step {
 
 /// Adjusts the target members for losses. For each lost target member, a lost current member keeps its seat until a successor can
 /// take the seat. A loss therefore never changes the quorum size.
-fn target_after_losses(current: &Membership, wanted: &Members, is_lost: impl Fn(&ReplicaId) -> bool) -> Members {
-    let (lost, mut members): (Members, Members) = wanted.clone().into_iter().partition(|(id, _)| is_lost(id));
+fn target_after_losses(current: &Membership, target: &Members, is_lost: impl Fn(&ReplicaId) -> bool) -> Members {
+    let (lost, mut members): (Members, Members) = target.clone().into_iter().partition(|(id, _)| is_lost(id));
     let voters: BTreeSet<_> = current.voter_ids().collect();
-    let seated = current.nodes().filter(|(id, _)| is_lost(id));
-    let mut seated: Vec<_> = seated.map(|(id, place)| (*id, (*place, voters.contains(id)))).collect();
-    seated.sort_by_key(|(id, _)| !lost.contains_key(id));
-    members.extend(seated.into_iter().take(lost.len()));
+    let lost_members = current.nodes().filter(|(id, _)| is_lost(id));
+    let mut lost_members: Vec<_> = lost_members
+        .map(|(id, place)| (*id, (*place, voters.contains(id))))
+        .collect();
+    lost_members.sort_by_key(|(id, _)| !lost.contains_key(id));
+    members.extend(lost_members.into_iter().take(lost.len()));
     members
 }
 
-fn next_step(current: &Membership, wanted: &Members) -> Step {
-    let present: BTreeSet<ReplicaId> = current.nodes().map(|(id, _)| *id).collect();
-    let missing = wanted.iter().filter(|(id, _)| !present.contains(id));
-    let missing: BTreeMap<_, _> = missing.map(|(id, (place, _))| (*id, *place)).collect();
-    if !missing.is_empty() {
-        return Step::AddLearners(missing);
+fn next_step(current: &Membership, target: &Members) -> Step {
+    let current_ids: BTreeSet<ReplicaId> = current.nodes().map(|(id, _)| *id).collect();
+    let missing_members = target.iter().filter(|(id, _)| !current_ids.contains(id));
+    let missing_members: BTreeMap<_, _> = missing_members.map(|(id, (place, _))| (*id, *place)).collect();
+    if !missing_members.is_empty() {
+        return Step::AddLearners(missing_members);
     }
-    let votes = wanted.iter().filter(|(_, (_, votes))| *votes);
+    let votes = target.iter().filter(|(_, (_, votes))| *votes);
     let voters: BTreeSet<_> = votes.map(|(id, _)| *id).collect();
     let configs = current.get_joint_config();
     if configs.last().is_some_and(|config| voters.len() < config.len()) {
@@ -97,21 +99,21 @@ fn next_step(current: &Membership, wanted: &Members) -> Step {
     if !matches!(configs.as_slice(), [only] if *only == voters) {
         return Step::SetVoters(voters);
     }
-    let extra: BTreeSet<_> = present.into_iter().filter(|id| !wanted.contains_key(id)).collect();
-    if extra.is_empty() {
+    let surplus_members: BTreeSet<_> = current_ids.into_iter().filter(|id| !target.contains_key(id)).collect();
+    if surplus_members.is_empty() {
         Step::Nothing
     } else {
-        Step::RemoveMembers(extra)
+        Step::RemoveMembers(surplus_members)
     }
 }
 
 /// The members whose logs are close to that of their leader.
 fn caught_up_members(leader: &ReplicaStatus) -> BTreeSet<ReplicaId> {
-    let is_near = |index: u64| index > 0 && index + BEHIND_MAX >= leader.last_index;
+    let is_caught_up = |index: u64| index > 0 && index + LEARNER_LAG_MAX >= leader.last_index;
     leader
         .matched
         .iter()
-        .filter(|(_, index)| is_near(*index))
+        .filter(|(_, index)| is_caught_up(*index))
         .map(|(id, _)| *id)
         .collect()
 }
@@ -121,12 +123,12 @@ pub(super) async fn commit<C: GroupTypes>(
     leader: &Replica<C>,
     change: openraft::ChangeMembers<ReplicaId, ReplicaPlace>,
     retain: bool,
-    based_on: &StoredMembership,
+    base_membership: &StoredMembership,
 ) -> Result<(), MemberChangeError> {
     let group = leader.group();
     tracing::info!(%group, ?change, "changing the group's members");
-    let changed = leader.change_members(change, retain, *based_on.log_id());
-    let outcome = C::timeout(Duration::from_millis(MEMBERS_MS), changed).await;
+    let pending_change = leader.change_members(change, retain, *base_membership.log_id());
+    let outcome = C::timeout(Duration::from_millis(MEMBER_CHANGE_TIMEOUT_MS), pending_change).await;
     let outcome = outcome.unwrap_or_else(|_| Err("the change is not committed yet".to_owned()));
     outcome.map_err(|reason| MemberChangeError::NotAccepted { group, reason })
 }
@@ -143,14 +145,14 @@ impl<C: GroupTypes> Groups<C> {
         let Some(leader) = self.replicas.leader_of(group) else {
             return Ok(MemberProgress::NotLeader);
         };
-        let based_on = leader.membership();
-        let current = based_on.membership();
+        let base_membership = leader.membership();
+        let current = base_membership.membership();
         let change = match next_step(
             current,
             &target_after_losses(current, wanted, |id| self.replicas.retired.contains(*id)),
         ) {
             Step::Nothing => {
-                let is_committed = based_on
+                let is_committed = base_membership
                     .log_id()
                     .is_none_or(|id| leader.has_applied(LogIndex(id.index)));
                 // A leader that has removed itself transfers leadership a moment later. Returning `Done` would get it stopped
@@ -166,9 +168,9 @@ impl<C: GroupTypes> Groups<C> {
             Step::AddLearners(nodes) => openraft::ChangeMembers::AddNodes(nodes),
             Step::RemoveMembers(nodes) => openraft::ChangeMembers::RemoveNodes(nodes),
             Step::SetVoters(voters) => {
-                let voting: BTreeSet<_> = based_on.membership().voter_ids().collect();
-                let new: Vec<_> = voters.difference(&voting).copied().collect();
-                if !new.is_empty() && !self.are_in_sync(&leader, &new).await? {
+                let current_voters: BTreeSet<_> = base_membership.membership().voter_ids().collect();
+                let new_voters: Vec<_> = voters.difference(&current_voters).copied().collect();
+                if !new_voters.is_empty() && !self.are_in_sync(&leader, &new_voters).await? {
                     return Ok(MemberProgress::InProgress);
                 }
                 // A joint change that has already begun is finished without consulting the directory.
@@ -178,7 +180,7 @@ impl<C: GroupTypes> Groups<C> {
                 openraft::ChangeMembers::ReplaceAllVoters(voters)
             }
         };
-        commit(&leader, change, false, &based_on).await?;
+        commit(&leader, change, false, &base_membership).await?;
         Ok(MemberProgress::InProgress)
     }
 
@@ -191,14 +193,19 @@ impl<C: GroupTypes> Groups<C> {
     }
 
     /// Whether the `new_voters` have all committed entries and the same state as the other replicas.
-    pub(super) async fn are_in_sync(&self, leader: &Replica<C>, new: &[ReplicaId]) -> Result<bool, MemberChangeError> {
+    pub(super) async fn are_in_sync(
+        &self,
+        leader: &Replica<C>,
+        new_voters: &[ReplicaId],
+    ) -> Result<bool, MemberChangeError> {
         let status = leader.status();
-        let near = caught_up_members(&status);
-        let is_caught_up = |id| near.contains(id);
+        let caught_up = caught_up_members(&status);
+        let is_caught_up = |id| caught_up.contains(id);
         // A comparison makes every replica read its whole state, so skip it if a new member cannot answer.
         let health = self.peers.health().clone();
-        let is_away = |(id, place, _): &(ReplicaId, ReplicaPlace, Votes)| new.contains(id) && health.is_bad(*place);
-        if !new.iter().all(is_caught_up) || status.members.iter().any(is_away) {
+        let is_unavailable =
+            |(id, place, _): &(ReplicaId, ReplicaPlace, Votes)| new_voters.contains(id) && health.is_bad(*place);
+        if !new_voters.iter().all(is_caught_up) || status.members.iter().any(is_unavailable) {
             return Ok(false);
         }
         let group = leader.group();
@@ -214,8 +221,8 @@ impl<C: GroupTypes> Groups<C> {
         if !comparison.is_equal() {
             return Err(MemberChangeError::Diverged { group, comparison });
         }
-        let answered = |id: &ReplicaId| comparison.digests.contains_key(id);
-        match answered(&leader.id()) && new.iter().all(answered) {
+        let has_answered = |id: &ReplicaId| comparison.digests.contains_key(id);
+        match has_answered(&leader.id()) && new_voters.iter().all(has_answered) {
             true => Ok(true),
             // An error prevents an immediate retry, which would make all replicas read their whole state again.
             false => Err(MemberChangeError::NotAccepted {
@@ -232,16 +239,16 @@ mod tests {
 
     use super::*;
 
-    fn place(of: u64) -> ReplicaPlace {
-        let byte = u8::try_from(of).expect("small");
+    fn place(number: u64) -> ReplicaPlace {
+        let byte = u8::try_from(number).expect("small");
         ReplicaPlace {
             node: NodeId([byte; 16]),
             shelf: ShelfId([byte; 16]),
         }
     }
 
-    fn ids(of: &[u64]) -> BTreeSet<ReplicaId> {
-        of.iter().copied().map(ReplicaId).collect()
+    fn ids(numbers: &[u64]) -> BTreeSet<ReplicaId> {
+        numbers.iter().copied().map(ReplicaId).collect()
     }
 
     fn membership(configs: &[&[u64]], nodes: &[u64]) -> Membership {
@@ -250,25 +257,31 @@ mod tests {
     }
 
     fn wanted(voters: &[u64], learners: &[u64]) -> Members {
-        let of = |ids: &[u64], votes| {
+        let members_from = |ids: &[u64], votes| {
             ids.iter()
                 .map(move |id| (ReplicaId(*id), (place(*id), votes)))
                 .collect::<Vec<_>>()
         };
-        of(voters, true).into_iter().chain(of(learners, false)).collect()
+        members_from(voters, true)
+            .into_iter()
+            .chain(members_from(learners, false))
+            .collect()
     }
 
     #[test]
     fn successor_joins_as_learner_then_replaces_the_lost_voter() {
         let wanted = wanted(&[1, 2, 4], &[]);
-        let taken_in = Step::AddLearners([(ReplicaId(4), place(4))].into());
-        assert_eq!(next_step(&membership(&[&[1, 2, 3]], &[1, 2, 3]), &wanted), taken_in);
-        let votes = Step::SetVoters(ids(&[1, 2, 4]));
-        assert_eq!(next_step(&membership(&[&[1, 2, 3]], &[1, 2, 3, 4]), &wanted), votes);
+        let add_learner = Step::AddLearners([(ReplicaId(4), place(4))].into());
+        assert_eq!(next_step(&membership(&[&[1, 2, 3]], &[1, 2, 3]), &wanted), add_learner);
+        let set_voters = Step::SetVoters(ids(&[1, 2, 4]));
+        assert_eq!(
+            next_step(&membership(&[&[1, 2, 3]], &[1, 2, 3, 4]), &wanted),
+            set_voters
+        );
         // Left behind by a leader that died between the two halves of a change.
         assert_eq!(
             next_step(&membership(&[&[1, 2, 3], &[1, 2, 4]], &[1, 2, 3, 4]), &wanted),
-            votes
+            set_voters
         );
         assert_eq!(
             next_step(&membership(&[&[1, 2, 4]], &[1, 2, 4]), &wanted),
@@ -278,43 +291,43 @@ mod tests {
 
     #[test]
     fn lost_replica_keeps_its_seat_until_a_successor_takes_it() {
-        let step = |now: &[u64], wanted_now: &[u64], lost: &[u64]| {
-            let now = membership(&[now], now);
+        let step = |current: &[u64], target: &[u64], lost: &[u64]| {
+            let current = membership(&[current], current);
             next_step(
-                &now,
-                &target_after_losses(&now, &wanted(wanted_now, &[]), |id| lost.contains(&id.0)),
+                &current,
+                &target_after_losses(&current, &wanted(target, &[]), |id| lost.contains(&id.0)),
             )
         };
         assert_eq!(step(&[1, 2, 3], &[1, 2, 3], &[3]), Step::Nothing);
         // Replica 4 replaced replica 3 and was lost before its promotion was recorded.
         assert_eq!(step(&[1, 2, 4], &[1, 2, 3], &[3, 4]), Step::Nothing);
-        let taken_in = Step::AddLearners([(ReplicaId(5), place(5))].into());
-        assert_eq!(step(&[1, 2, 4], &[1, 2, 5], &[3, 4]), taken_in);
+        let add_learner = Step::AddLearners([(ReplicaId(5), place(5))].into());
+        assert_eq!(step(&[1, 2, 4], &[1, 2, 5], &[3, 4]), add_learner);
         // Two of five voters are lost, and are replaced one after the other.
         assert_eq!(
             step(&[1, 2, 3, 4, 5], &[1, 2, 3, 6, 5], &[4, 5]),
             Step::AddLearners([(ReplicaId(6), place(6))].into())
         );
-        let now = membership(&[&[1, 2, 3, 4, 5]], &[1, 2, 3, 4, 5, 6]);
-        let wanted_now = target_after_losses(&now, &wanted(&[1, 2, 3, 6, 5], &[]), |id| [4, 5].contains(&id.0));
-        assert_eq!(next_step(&now, &wanted_now), Step::SetVoters(ids(&[1, 2, 3, 5, 6])));
+        let current = membership(&[&[1, 2, 3, 4, 5]], &[1, 2, 3, 4, 5, 6]);
+        let target = target_after_losses(&current, &wanted(&[1, 2, 3, 6, 5], &[]), |id| [4, 5].contains(&id.0));
+        assert_eq!(next_step(&current, &target), Step::SetVoters(ids(&[1, 2, 3, 5, 6])));
         // Replica 4 was retired before it took the seat of replica 3, so replica 3 still holds the seat.
-        let now = membership(&[&[1, 2, 3]], &[1, 2, 3, 4]);
-        let wanted_now = target_after_losses(&now, &wanted(&[1, 2, 4], &[]), |id| id.0 == 4);
-        assert_eq!(next_step(&now, &wanted_now), Step::Wait);
+        let current = membership(&[&[1, 2, 3]], &[1, 2, 3, 4]);
+        let target = target_after_losses(&current, &wanted(&[1, 2, 4], &[]), |id| id.0 == 4);
+        assert_eq!(next_step(&current, &target), Step::Wait);
         // An administrator recovers the group from replica 1 alone.
         assert_eq!(step(&[1], &[1, 2, 3], &[2, 3]), Step::Nothing);
     }
 
     #[test]
     fn learners_are_added_and_removed_without_changing_voters() {
-        let now = membership(&[&[1, 2, 3]], &[1, 2, 3, 5]);
-        assert_eq!(next_step(&now, &wanted(&[1, 2, 3], &[5])), Step::Nothing);
-        let taken_in = Step::AddLearners([(ReplicaId(6), place(6))].into());
-        assert_eq!(next_step(&now, &wanted(&[1, 2, 3], &[6])), taken_in);
-        let now = membership(&[&[1, 2, 3]], &[1, 2, 3, 5, 6]);
+        let current = membership(&[&[1, 2, 3]], &[1, 2, 3, 5]);
+        assert_eq!(next_step(&current, &wanted(&[1, 2, 3], &[5])), Step::Nothing);
+        let add_learner = Step::AddLearners([(ReplicaId(6), place(6))].into());
+        assert_eq!(next_step(&current, &wanted(&[1, 2, 3], &[6])), add_learner);
+        let current = membership(&[&[1, 2, 3]], &[1, 2, 3, 5, 6]);
         assert_eq!(
-            next_step(&now, &wanted(&[1, 2, 3], &[6])),
+            next_step(&current, &wanted(&[1, 2, 3], &[6])),
             Step::RemoveMembers(ids(&[5]))
         );
     }

@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 
 use mail_model::NodeId;
 
-use crate::limits::{CLOCK_ACCEPT_MS, CLOCK_JUMP_MS, CLOCK_OFF_MS, CLOCK_SAMPLE_MS};
+use crate::limits::{CLOCK_JUMP_MS, CLOCK_OFFSET_MS_MAX, CLOCK_SAMPLE_TTL_MS, CLOCK_TRUST_DELAY_MS};
 
 /// The wall clock, used only for log time. It is a trait so that tests can supply a wrong clock.
 pub trait Clock: Send + Sync + 'static {
@@ -29,8 +29,10 @@ pub struct SystemClock;
 
 impl Clock for SystemClock {
     fn now_ms(&self) -> u64 {
-        let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
-        since.map_or(0, |since| u64::try_from(since.as_millis()).unwrap_or(u64::MAX))
+        let since_epoch = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
+        since_epoch.map_or(0, |since_epoch| {
+            u64::try_from(since_epoch.as_millis()).unwrap_or(u64::MAX)
+        })
     }
 }
 
@@ -49,7 +51,7 @@ pub struct ClockStatus {
     /// How far the clock is ahead of the median of the nodes' clocks, in milliseconds; negative when behind.
     pub ahead_ms: i64,
     /// The offset is so large that this node does not lead.
-    pub is_off: bool,
+    pub is_skewed: bool,
     /// The size of a jump that is not yet accepted, in milliseconds. Expiry ignores the jump.
     pub jumped_ms: Option<i64>,
 }
@@ -74,7 +76,7 @@ struct Jump {
 #[derive(Debug)]
 pub(crate) struct ClockMonitor {
     /// The number of other nodes.
-    pub(super) others: usize,
+    pub(super) other_node_count: usize,
     /// The timeline minus the monotonic clock.
     offset_ms: Option<i64>,
     jump: Option<Jump>,
@@ -86,9 +88,9 @@ fn signed(ms: u64) -> i64 {
 }
 
 impl ClockMonitor {
-    pub(crate) fn new(others: usize) -> Self {
+    pub(crate) fn new(other_nodes: usize) -> Self {
         Self {
-            others,
+            other_node_count: other_nodes,
             offset_ms: None,
             jump: None,
             samples: BTreeMap::new(),
@@ -112,82 +114,85 @@ impl ClockMonitor {
 
     /// The timestamp for a new entry: this node's timeline, or the median time while the timeline is skewed.
     pub(crate) fn stamp_ms(&mut self, now: ClockReading) -> u64 {
-        let own = self.timeline_ms(now);
+        let local_ms = self.timeline_ms(now);
         let status = self.status(now);
-        if !status.is_off {
-            return own;
+        if !status.is_skewed {
+            return local_ms;
         }
-        u64::try_from(signed(own).saturating_sub(status.ahead_ms)).unwrap_or(0)
+        u64::try_from(signed(local_ms).saturating_sub(status.ahead_ms)).unwrap_or(0)
     }
 
     pub(crate) fn status(&mut self, now: ClockReading) -> ClockStatus {
-        let own = self.sample_local_clock(now);
-        let ahead_ms = self.ahead_of_median(own, now.mono_ms);
+        let local_offset = self.sample_local_clock(now);
+        let ahead_ms = self.ahead_of_median(local_offset, now.mono_ms);
         ClockStatus {
             ahead_ms,
-            is_off: ahead_ms.unsigned_abs() > CLOCK_OFF_MS,
-            jumped_ms: self.jump.map(|jump| jump.wall_offset_ms.saturating_sub(own)),
+            is_skewed: ahead_ms.unsigned_abs() > CLOCK_OFFSET_MS_MAX,
+            jumped_ms: self.jump.map(|jump| jump.wall_offset_ms.saturating_sub(local_offset)),
         }
     }
 
     /// The other nodes whose clocks are off the median.
     pub(crate) fn skewed_peers(&mut self, now: ClockReading) -> Vec<NodeId> {
-        let own = self.sample_local_clock(now);
-        let median = own.saturating_sub(self.ahead_of_median(own, now.mono_ms));
-        let is_off = |sample: &Sample| sample.offset_ms.abs_diff(median) > CLOCK_OFF_MS;
-        let fresh = self.samples.iter().filter(|(_, sample)| is_fresh(sample, now.mono_ms));
-        fresh
-            .filter(|(_, sample)| is_off(sample))
+        let local_offset = self.sample_local_clock(now);
+        let median = local_offset.saturating_sub(self.ahead_of_median(local_offset, now.mono_ms));
+        let is_skewed_sample = |sample: &Sample| sample.offset_ms.abs_diff(median) > CLOCK_OFFSET_MS_MAX;
+        let fresh_samples = self.samples.iter().filter(|(_, sample)| is_fresh(sample, now.mono_ms));
+        fresh_samples
+            .filter(|(_, sample)| is_skewed_sample(sample))
             .map(|(node, _)| *node)
             .collect()
     }
 
     /// Samples the local clock. Returns the timeline minus the monotonic clock.
     fn sample_local_clock(&mut self, now: ClockReading) -> i64 {
-        let seen = signed(now.wall_ms).saturating_sub(signed(now.mono_ms));
-        let before = *self.offset_ms.get_or_insert(seen);
-        if seen.abs_diff(before) <= CLOCK_JUMP_MS {
+        let observed_offset = signed(now.wall_ms).saturating_sub(signed(now.mono_ms));
+        let previous_offset = *self.offset_ms.get_or_insert(observed_offset);
+        if observed_offset.abs_diff(previous_offset) <= CLOCK_JUMP_MS {
             self.jump = None;
-            self.offset_ms = Some(seen);
-            return seen;
+            self.offset_ms = Some(observed_offset);
+            return observed_offset;
         }
-        let steady = self
+        let steady_jump = self
             .jump
-            .filter(|jump| seen.abs_diff(jump.wall_offset_ms) <= CLOCK_OFF_MS);
-        let since_mono_ms = steady.map_or(now.mono_ms, |jump| jump.since_mono_ms);
-        let is_old = now.mono_ms.saturating_sub(since_mono_ms) >= CLOCK_ACCEPT_MS;
-        if is_old || self.others_agree(seen, now.mono_ms) {
+            .filter(|jump| observed_offset.abs_diff(jump.wall_offset_ms) <= CLOCK_OFFSET_MS_MAX);
+        let since_mono_ms = steady_jump.map_or(now.mono_ms, |jump| jump.since_mono_ms);
+        let has_been_steady = now.mono_ms.saturating_sub(since_mono_ms) >= CLOCK_TRUST_DELAY_MS;
+        if has_been_steady || self.others_agree(observed_offset, now.mono_ms) {
             self.jump = None;
-            self.offset_ms = Some(seen);
-            return seen;
+            self.offset_ms = Some(observed_offset);
+            return observed_offset;
         }
         self.jump = Some(Jump {
-            wall_offset_ms: seen,
+            wall_offset_ms: observed_offset,
             since_mono_ms,
         });
-        before
+        previous_offset
     }
 
     /// Whether at least half of the other nodes show this time.
     fn others_agree(&self, offset_ms: i64, mono_ms: u64) -> bool {
         let agrees =
-            |sample: &&Sample| is_fresh(sample, mono_ms) && sample.offset_ms.abs_diff(offset_ms) <= CLOCK_OFF_MS;
+            |sample: &&Sample| is_fresh(sample, mono_ms) && sample.offset_ms.abs_diff(offset_ms) <= CLOCK_OFFSET_MS_MAX;
         let agreeing = self.samples.values().filter(agrees).count();
-        agreeing > 0 && agreeing * 2 >= self.others
+        agreeing > 0 && agreeing * 2 >= self.other_node_count
     }
 
     /// How far `local_offset` is ahead of the median of all clocks. Zero if it lies between the middle two clocks.
-    fn ahead_of_median(&self, own: i64, mono_ms: u64) -> i64 {
-        let fresh = self.samples.values().filter(|sample| is_fresh(sample, mono_ms));
-        let mut all: Vec<_> = fresh.map(|sample| sample.offset_ms).chain([own]).collect();
-        all.sort_unstable();
-        let (low, high) = (all[(all.len() - 1) / 2], all[all.len() / 2]);
-        own.saturating_sub(own.clamp(low, high))
+    fn ahead_of_median(&self, local_offset: i64, mono_ms: u64) -> i64 {
+        let fresh_samples = self.samples.values().filter(|sample| is_fresh(sample, mono_ms));
+        let mut offsets: Vec<_> = fresh_samples
+            .map(|sample| sample.offset_ms)
+            .chain([local_offset])
+            .collect();
+        offsets.sort_unstable();
+        let (low, high) = (offsets[(offsets.len() - 1) / 2], offsets[offsets.len() / 2]);
+        local_offset.saturating_sub(local_offset.clamp(low, high))
     }
 }
 
 fn is_fresh(sample: &Sample, mono_ms: u64) -> bool {
-    mono_ms.saturating_sub(sample.at_mono_ms) <= CLOCK_SAMPLE_MS
+    mono_ms.saturating_sub(sample.at_mono_ms) <= CLOCK_SAMPLE_TTL_MS
 }
 
 #[cfg(test)]
@@ -195,9 +200,9 @@ mod tests {
     use super::*;
 
     const HOUR: u64 = 3_600_000;
-    const DAY_ONE: u64 = 1_800_000_000_000;
+    const START_MS: u64 = 1_800_000_000_000;
 
-    fn at(mono_ms: u64, wall_ms: u64) -> ClockReading {
+    fn reading(mono_ms: u64, wall_ms: u64) -> ClockReading {
         ClockReading { mono_ms, wall_ms }
     }
 
@@ -207,59 +212,62 @@ mod tests {
 
     /// One of three nodes. The other two have correct clocks.
     fn one_of_three() -> ClockMonitor {
-        let mut judge = ClockMonitor::new(2);
-        judge.timeline_ms(at(0, DAY_ONE));
-        judge.record_sample(node(2), 0, DAY_ONE);
-        judge.record_sample(node(3), 0, DAY_ONE + 10);
-        judge
+        let mut monitor = ClockMonitor::new(2);
+        monitor.timeline_ms(reading(0, START_MS));
+        monitor.record_sample(node(2), 0, START_MS);
+        monitor.record_sample(node(3), 0, START_MS + 10);
+        monitor
     }
 
     #[test]
     fn small_clock_step_is_followed_and_larger_one_is_skewed_at_once() {
-        let mut judge = one_of_three();
-        let status = judge.status(at(1_000, DAY_ONE + 5_000));
-        assert!(!status.is_off && status.ahead_ms == 3_990, "{status:?}");
-        assert_eq!(judge.stamp_ms(at(1_000, DAY_ONE + 5_000)), DAY_ONE + 5_000);
-        let status = judge.status(at(1_000, DAY_ONE + 21_000));
-        assert!(status.is_off && status.ahead_ms == 19_990, "{status:?}");
-        assert_eq!(judge.stamp_ms(at(1_000, DAY_ONE + 21_000)), DAY_ONE + 1_010);
-        let behind = judge.status(at(60_000, DAY_ONE + 30_000));
-        assert!(behind.is_off && behind.ahead_ms == -30_000, "{behind:?}");
+        let mut monitor = one_of_three();
+        let status = monitor.status(reading(1_000, START_MS + 5_000));
+        assert!(!status.is_skewed && status.ahead_ms == 3_990, "{status:?}");
+        assert_eq!(monitor.stamp_ms(reading(1_000, START_MS + 5_000)), START_MS + 5_000);
+        let status = monitor.status(reading(1_000, START_MS + 21_000));
+        assert!(status.is_skewed && status.ahead_ms == 19_990, "{status:?}");
+        assert_eq!(monitor.stamp_ms(reading(1_000, START_MS + 21_000)), START_MS + 1_010);
+        let behind = monitor.status(reading(60_000, START_MS + 30_000));
+        assert!(behind.is_skewed && behind.ahead_ms == -30_000, "{behind:?}");
     }
 
     #[test]
     fn two_clocks_are_never_skewed_and_stale_samples_are_ignored() {
-        let mut judge = ClockMonitor::new(2);
-        judge.record_sample(node(2), 0, DAY_ONE + 60_000);
-        assert_eq!(judge.status(at(0, DAY_ONE)), ClockStatus::default());
-        judge.record_sample(node(3), 0, DAY_ONE + 60_000);
-        assert!(judge.status(at(0, DAY_ONE)).is_off);
-        assert!(!judge.status(at(CLOCK_SAMPLE_MS + 1, DAY_ONE)).is_off);
+        let mut monitor = ClockMonitor::new(2);
+        monitor.record_sample(node(2), 0, START_MS + 60_000);
+        assert_eq!(monitor.status(reading(0, START_MS)), ClockStatus::default());
+        monitor.record_sample(node(3), 0, START_MS + 60_000);
+        assert!(monitor.status(reading(0, START_MS)).is_skewed);
+        assert!(!monitor.status(reading(CLOCK_SAMPLE_TTL_MS + 1, START_MS)).is_skewed);
     }
 
     #[test]
     fn skewed_peers_are_detected() {
-        let mut judge = one_of_three();
-        judge.record_sample(node(3), 0, DAY_ONE + 7_000);
-        assert_eq!(judge.skewed_peers(at(0, DAY_ONE)), [node(3)]);
+        let mut monitor = one_of_three();
+        monitor.record_sample(node(3), 0, START_MS + 7_000);
+        assert_eq!(monitor.skewed_peers(reading(0, START_MS)), [node(3)]);
         // The local clock is the outlier.
-        judge.record_sample(node(2), 0, DAY_ONE + 7_000);
-        assert!(judge.skewed_peers(at(0, DAY_ONE)).is_empty());
+        monitor.record_sample(node(2), 0, START_MS + 7_000);
+        assert!(monitor.skewed_peers(reading(0, START_MS)).is_empty());
     }
 
     #[test]
     fn log_time_ignores_a_jump_that_no_peer_confirms() {
-        for jumped in [DAY_ONE + 9 * HOUR, DAY_ONE - 9 * HOUR] {
-            let mut judge = one_of_three();
-            assert_eq!(judge.stamp_ms(at(1_000, jumped)), DAY_ONE + 1_000);
-            let status = judge.status(at(2_000, jumped + 1_000));
+        for jumped_to_ms in [START_MS + 9 * HOUR, START_MS - 9 * HOUR] {
+            let mut monitor = one_of_three();
+            assert_eq!(monitor.stamp_ms(reading(1_000, jumped_to_ms)), START_MS + 1_000);
+            let status = monitor.status(reading(2_000, jumped_to_ms + 1_000));
             assert!(
-                !status.is_off && status.jumped_ms.is_some(),
+                !status.is_skewed && status.jumped_ms.is_some(),
                 "its timeline is right: {status:?}"
             );
-            assert_eq!(judge.timeline_ms(at(30_000, DAY_ONE + 30_000)), DAY_ONE + 30_000);
             assert_eq!(
-                judge.status(at(30_000, DAY_ONE + 30_000)).jumped_ms,
+                monitor.timeline_ms(reading(30_000, START_MS + 30_000)),
+                START_MS + 30_000
+            );
+            assert_eq!(
+                monitor.status(reading(30_000, START_MS + 30_000)).jumped_ms,
                 None,
                 "it came back"
             );
@@ -268,40 +276,55 @@ mod tests {
 
     #[test]
     fn a_jump_that_half_of_the_others_show_is_accepted_at_once() {
-        let mut judge = one_of_three();
-        let woken = DAY_ONE + 9 * HOUR;
-        assert_eq!(judge.stamp_ms(at(1_000, woken)), DAY_ONE + 1_000);
-        judge.record_sample(node(2), 1_100, woken + 200);
-        assert_eq!(judge.stamp_ms(at(1_200, woken + 200)), woken + 200);
-        assert_eq!(judge.status(at(1_200, woken + 200)).jumped_ms, None);
+        let mut monitor = one_of_three();
+        let new_time_ms = START_MS + 9 * HOUR;
+        assert_eq!(monitor.stamp_ms(reading(1_000, new_time_ms)), START_MS + 1_000);
+        monitor.record_sample(node(2), 1_100, new_time_ms + 200);
+        assert_eq!(monitor.stamp_ms(reading(1_200, new_time_ms + 200)), new_time_ms + 200);
+        assert_eq!(monitor.status(reading(1_200, new_time_ms + 200)).jumped_ms, None);
     }
 
     #[test]
     fn jump_on_all_nodes_is_accepted_only_after_it_stays_steady() {
         let (mut one, mut two) = (ClockMonitor::new(1), ClockMonitor::new(1));
-        for judge in [&mut one, &mut two] {
-            judge.timeline_ms(at(0, DAY_ONE));
+        for monitor in [&mut one, &mut two] {
+            monitor.timeline_ms(reading(0, START_MS));
         }
-        let jumped = DAY_ONE + 100 * HOUR;
-        let theirs = two.timeline_ms(at(1_000, jumped));
-        one.record_sample(node(2), 1_000, theirs);
-        assert_eq!(one.stamp_ms(at(1_000, jumped)), DAY_ONE + 1_000);
-        let almost = 1_000 + CLOCK_ACCEPT_MS - 1;
-        assert_eq!(one.stamp_ms(at(almost, jumped + almost)), DAY_ONE + almost);
-        assert_eq!(one.stamp_ms(at(almost + 1, jumped + almost + 1)), jumped + almost + 1);
+        let jumped_to_ms = START_MS + 100 * HOUR;
+        let peer_ms = two.timeline_ms(reading(1_000, jumped_to_ms));
+        one.record_sample(node(2), 1_000, peer_ms);
+        assert_eq!(one.stamp_ms(reading(1_000, jumped_to_ms)), START_MS + 1_000);
+        let just_before_accept_ms = 1_000 + CLOCK_TRUST_DELAY_MS - 1;
+        assert_eq!(
+            one.stamp_ms(reading(just_before_accept_ms, jumped_to_ms + just_before_accept_ms)),
+            START_MS + just_before_accept_ms
+        );
+        assert_eq!(
+            one.stamp_ms(reading(
+                just_before_accept_ms + 1,
+                jumped_to_ms + just_before_accept_ms + 1
+            )),
+            jumped_to_ms + just_before_accept_ms + 1
+        );
     }
 
     #[test]
     fn second_jump_restarts_the_acceptance_timer() {
-        let mut judge = ClockMonitor::new(0);
-        judge.timeline_ms(at(0, DAY_ONE));
-        assert_eq!(judge.stamp_ms(at(1, DAY_ONE + 2 * HOUR)), DAY_ONE + 1);
-        let half = CLOCK_ACCEPT_MS / 2;
-        assert_eq!(judge.stamp_ms(at(half, DAY_ONE + 9 * HOUR)), DAY_ONE + half);
-        let full = CLOCK_ACCEPT_MS + 1;
+        let mut monitor = ClockMonitor::new(0);
+        monitor.timeline_ms(reading(0, START_MS));
+        assert_eq!(monitor.stamp_ms(reading(1, START_MS + 2 * HOUR)), START_MS + 1);
+        let half_delay_ms = CLOCK_TRUST_DELAY_MS / 2;
         assert_eq!(
-            judge.stamp_ms(at(full, DAY_ONE + 9 * HOUR + full - half)),
-            DAY_ONE + full
+            monitor.stamp_ms(reading(half_delay_ms, START_MS + 9 * HOUR)),
+            START_MS + half_delay_ms
+        );
+        let full_delay_ms = CLOCK_TRUST_DELAY_MS + 1;
+        assert_eq!(
+            monitor.stamp_ms(reading(
+                full_delay_ms,
+                START_MS + 9 * HOUR + full_delay_ms - half_delay_ms
+            )),
+            START_MS + full_delay_ms
         );
     }
 
@@ -310,16 +333,16 @@ mod tests {
         #[test]
         fn one_wrong_clock_of_three_does_not_skew_timestamps(steps in proptest::collection::vec((1_u64..2_000, -20_000_000_i64..20_000_000), 1..60)) {
             let mut judge = ClockMonitor::new(2);
-            judge.timeline_ms(at(0, DAY_ONE));
+            judge.timeline_ms(reading(0, START_MS));
             let mut mono_ms = 0;
             for (passed, skew) in steps {
                 mono_ms += passed;
-                let right = DAY_ONE + mono_ms;
+                let right = START_MS + mono_ms;
                 judge.record_sample(node(2), mono_ms, right);
                 judge.record_sample(node(3), mono_ms, right);
                 let wall = u64::try_from(signed(right) + skew).unwrap();
-                let stamp = judge.stamp_ms(at(mono_ms, wall));
-                proptest::prop_assert!(stamp.abs_diff(right) <= CLOCK_OFF_MS, "{stamp} at {right}");
+                let stamp = judge.stamp_ms(reading(mono_ms, wall));
+                proptest::prop_assert!(stamp.abs_diff(right) <= CLOCK_OFFSET_MS_MAX, "{stamp} at {right}");
             }
         }
     }

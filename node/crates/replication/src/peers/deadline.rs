@@ -5,7 +5,7 @@ use std::time::Duration;
 use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
 
-use crate::limits::{ATTEMPT_MS, RETRY_MS_MAX, RETRY_MS_MIN};
+use crate::limits::{ATTEMPT_TIMEOUT_MS, RETRY_MS_MAX, RETRY_MS_MIN};
 use crate::types::{GroupTypes, InstantOf};
 
 /// The instant by which a call must finish.
@@ -25,8 +25,8 @@ impl<C: GroupTypes> Deadline<C> {
     }
 
     /// A deadline that is earlier by `margin`.
-    pub(crate) fn earlier_by(self, by: Duration) -> Self {
-        Self(self.0 - by)
+    pub(crate) fn earlier_by(self, margin: Duration) -> Self {
+        Self(self.0 - margin)
     }
 
     /// The remaining time, or zero once expired.
@@ -36,7 +36,7 @@ impl<C: GroupTypes> Deadline<C> {
 
     /// The timeout for one attempt at one node.
     pub(crate) fn attempt_timeout(self) -> Duration {
-        self.remaining().min(Duration::from_millis(ATTEMPT_MS))
+        self.remaining().min(Duration::from_millis(ATTEMPT_TIMEOUT_MS))
     }
 
     pub(crate) fn is_expired(self) -> bool {
@@ -62,14 +62,14 @@ impl Backoff {
 
     /// The next delay.
     pub(crate) fn next(&mut self) -> Duration {
-        let full = self.next_ms;
-        self.next_ms = (full + full / 4 + 1).min(RETRY_MS_MAX);
+        let delay_ms = self.next_ms;
+        self.next_ms = (delay_ms + delay_ms / 4 + 1).min(RETRY_MS_MAX);
         // One step of an LCG (Knuth): good enough to spread callers, and the same in every run of a simulation.
         self.seed = self
             .seed
             .wrapping_mul(6_364_136_223_846_793_005)
             .wrapping_add(1_442_695_040_888_963_407);
-        Duration::from_millis(full / 2 + (self.seed >> 33) % (full / 2 + 1))
+        Duration::from_millis(delay_ms / 2 + (self.seed >> 33) % (delay_ms / 2 + 1))
     }
 
     /// Resets the backoff after a change that may let the next attempt succeed immediately.
@@ -84,16 +84,16 @@ mod tests {
 
     #[test]
     fn backoff_grows_to_its_cap_and_is_jittered() {
-        let mut pauses = Backoff::new(1);
-        let taken: Vec<_> = (0..40).map(|_| pauses.next()).collect();
-        assert!(taken[0] <= Duration::from_millis(RETRY_MS_MIN));
-        assert!(taken.iter().all(|pause| *pause <= Duration::from_millis(RETRY_MS_MAX)));
+        let mut backoff = Backoff::new(1);
+        let delays: Vec<_> = (0..40).map(|_| backoff.next()).collect();
+        assert!(delays[0] <= Duration::from_millis(RETRY_MS_MIN));
+        assert!(delays.iter().all(|pause| *pause <= Duration::from_millis(RETRY_MS_MAX)));
         assert!(
-            taken[20..]
+            delays[20..]
                 .iter()
                 .all(|pause| *pause >= Duration::from_millis(RETRY_MS_MAX / 2))
         );
         let mut other = Backoff::new(2);
-        assert_ne!(taken, (0..40).map(|_| other.next()).collect::<Vec<_>>());
+        assert_ne!(delays, (0..40).map(|_| other.next()).collect::<Vec<_>>());
     }
 }

@@ -17,7 +17,7 @@ pub struct Health {
     /// Shelves that their nodes report as failed.
     pub bad_shelves: BTreeMap<NodeId, BTreeSet<ShelfId>>,
     /// Shelves of this node that have failed.
-    pub own_bad_shelves: BTreeSet<ShelfId>,
+    pub local_bad_shelves: BTreeSet<ShelfId>,
     /// Shelves that their nodes, including this one, report as low on free space. A dead node's last report still counts.
     pub low_space_shelves: BTreeMap<NodeId, BTreeMap<ShelfId, FreeSpaceClass>>,
     /// Shelves in use that their nodes, including this one, report as unfit to lead.
@@ -29,7 +29,7 @@ impl Health {
     #[must_use]
     pub fn is_bad(&self, place: ReplicaPlace) -> bool {
         self.dead.contains(&place.node)
-            || self.own_bad_shelves.contains(&place.shelf)
+            || self.local_bad_shelves.contains(&place.shelf)
             || self
                 .bad_shelves
                 .get(&place.node)
@@ -39,7 +39,7 @@ impl Health {
     /// Whether no node or shelf is failed or unfit, so that no group needs failover.
     pub(crate) fn is_all_healthy(&self) -> bool {
         self.dead.is_empty()
-            && self.own_bad_shelves.is_empty()
+            && self.local_bad_shelves.is_empty()
             && self.bad_shelves.is_empty()
             && self.unfit_shelves.is_empty()
     }
@@ -47,16 +47,16 @@ impl Health {
     /// Whether a replica at `place` should not lead: its node or shelf has failed, or its node reports the shelf as unfit.
     #[must_use]
     pub fn is_unfit(&self, place: ReplicaPlace) -> bool {
-        let unfit = self.unfit_shelves.get(&place.node);
-        self.is_bad(place) || unfit.is_some_and(|shelves| shelves.contains(&place.shelf))
+        let reported_unfit = self.unfit_shelves.get(&place.node);
+        self.is_bad(place) || reported_unfit.is_some_and(|shelves| shelves.contains(&place.shelf))
     }
 
     /// The free-space class at `place`.
     #[must_use]
     pub fn free_space(&self, place: ReplicaPlace) -> FreeSpaceClass {
         let shelves = self.low_space_shelves.get(&place.node);
-        let room = shelves.and_then(|shelves| shelves.get(&place.shelf));
-        room.copied().unwrap_or_default()
+        let class = shelves.and_then(|shelves| shelves.get(&place.shelf));
+        class.copied().unwrap_or_default()
     }
 
     /// The condition of each of the `sites`, for the planner.
@@ -66,12 +66,12 @@ impl Health {
         drain: impl Fn(ShelfId) -> Option<Drain>,
     ) -> BTreeMap<ShelfId, ShelfCondition> {
         let condition = |place| ShelfCondition {
-            is_away: self.is_bad(place),
+            is_unavailable: self.is_bad(place),
             is_unfit: self.is_unfit(place),
             free_space: self.free_space(place),
             drain: drain(place.shelf),
         };
-        sites.iter().map(|spot| (spot.shelf, condition(spot.place()))).collect()
+        sites.iter().map(|site| (site.shelf, condition(site.place()))).collect()
     }
 
     /// Whether a majority of a group's voters has the space to commit commands that grow it (DESIGN D12).
@@ -117,15 +117,15 @@ impl Health {
 }
 
 /// Replaces a node's entry in `by_node`. Returns whether the entry changed.
-fn replace<S, T>(known: &mut BTreeMap<NodeId, S>, node: NodeId, shelves: Vec<T>) -> bool
+fn replace<S, T>(by_node: &mut BTreeMap<NodeId, S>, node: NodeId, shelves: Vec<T>) -> bool
 where
     S: FromIterator<T> + PartialEq,
 {
     if shelves.is_empty() {
-        return known.remove(&node).is_some();
+        return by_node.remove(&node).is_some();
     }
-    let before = known.insert(node, shelves.into_iter().collect());
-    before.as_ref() != known.get(&node)
+    let previous = by_node.insert(node, shelves.into_iter().collect());
+    previous.as_ref() != by_node.get(&node)
 }
 
 #[cfg(test)]
@@ -158,41 +158,45 @@ mod tests {
 
     #[test]
     fn a_group_has_space_while_most_of_its_voters_have() {
-        let at = |number: u8| ReplicaPlace {
+        let place_on = |number: u8| ReplicaPlace {
             node: NodeId([number; 16]),
             shelf: ShelfId([number; 16]),
         };
-        let voters = || [at(1), at(2), at(3)].map(|place| (place, Votes::BOTH));
+        let voters = || [place_on(1), place_on(2), place_on(3)].map(|place| (place, Votes::BOTH));
         let mut health = Health::default();
         assert!(health.has_space(voters()));
-        let mut set = |of: u8, room| health.set_low_space(at(of).node, vec![(at(of).shelf, room)]);
+        let mut set = |of: u8, class| health.set_low_space(place_on(of).node, vec![(place_on(of).shelf, class)]);
         assert!(
             set(1, FreeSpaceClass::NoGrowth) && !set(1, FreeSpaceClass::NoGrowth) && set(3, FreeSpaceClass::NoLeaders)
         );
-        assert!(health.has_space(voters()) && !health.has_space([(at(1), Votes::BOTH)]) && !health.is_bad(at(1)));
         assert!(
-            health.set_low_space(at(2).node, vec![(at(2).shelf, FreeSpaceClass::Nothing)])
+            health.has_space(voters())
+                && !health.has_space([(place_on(1), Votes::BOTH)])
+                && !health.is_bad(place_on(1))
+        );
+        assert!(
+            health.set_low_space(place_on(2).node, vec![(place_on(2).shelf, FreeSpaceClass::Nothing)])
                 && !health.has_space(voters())
         );
-        assert!(health.set_low_space(at(1).node, Vec::new()) && health.has_space(voters()));
+        assert!(health.set_low_space(place_on(1).node, Vec::new()) && health.has_space(voters()));
     }
 
     #[test]
     fn group_is_low_on_space_before_it_refuses_mail_or_loses_a_voter() {
         use FreeSpaceClass::{Enough, NoGrowth, NoLeaders, NoReplicas};
-        let fills_up = |rooms: [FreeSpaceClass; 3], is_first_dead| {
+        let is_low = |classes: [FreeSpaceClass; 3], is_first_dead| {
             let mut health = Health::default();
             let voters = [0, 1, 2].map(|number: u8| {
                 let (node, shelf) = (NodeId([number; 16]), ShelfId([number; 16]));
-                health.set_low_space(node, vec![(shelf, rooms[usize::from(number)])]);
+                health.set_low_space(node, vec![(shelf, classes[usize::from(number)])]);
                 health.set_dead(node, number == 0 && is_first_dead);
                 (ReplicaPlace { node, shelf }, Votes::BOTH)
             });
             health.is_low_on_space(&voters)
         };
-        assert!(!fills_up([NoLeaders, NoReplicas, NoReplicas], false));
-        assert!(fills_up([NoLeaders, NoLeaders, Enough], false));
-        assert!(fills_up([NoGrowth, Enough, Enough], false));
-        assert!(!fills_up([NoGrowth, Enough, Enough], true));
+        assert!(!is_low([NoLeaders, NoReplicas, NoReplicas], false));
+        assert!(is_low([NoLeaders, NoLeaders, Enough], false));
+        assert!(is_low([NoGrowth, Enough, Enough], false));
+        assert!(!is_low([NoGrowth, Enough, Enough], true));
     }
 }

@@ -11,24 +11,24 @@ use openraft::type_config::TypeConfigExt;
 use placement::FreeSpaceClass;
 
 use super::{Health, Peers};
-use crate::limits::{DEAD_AFTER_MS, LIVENESS_MS};
+use crate::limits::{LIVENESS_INTERVAL_MS, LIVENESS_TIMEOUT_MS};
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::GroupTypes;
 
 impl<C: GroupTypes> Peers<C> {
     /// Starts probing another node. The task exits when this value or the `Arc` behind `probe_guard` is dropped.
-    pub(super) fn spawn_probe(self: &Arc<Self>, node: NodeId, wanted: Weak<()>) {
-        drop(C::spawn(probe_loop(Arc::downgrade(self), node, wanted)));
+    pub(super) fn spawn_probe(self: &Arc<Self>, node: NodeId, probe_guard: Weak<()>) {
+        drop(C::spawn(probe_loop(Arc::downgrade(self), node, probe_guard)));
     }
 
     /// Encodes this node's liveness frame.
     fn liveness_frame(&self, health: &Health) -> Bytes {
-        let short_of_room = health.low_space_shelves.get(&self.node).into_iter().flatten();
+        let low_space = health.low_space_shelves.get(&self.node).into_iter().flatten();
         let unfit_shelves = health.unfit_shelves.get(&self.node).into_iter().flatten();
         let row = RequestRow::Liveness {
-            bad_shelves: health.own_bad_shelves.iter().copied().collect(),
-            low_space_shelves: short_of_room.map(|(shelf, room)| (*shelf, *room)).collect(),
+            bad_shelves: health.local_bad_shelves.iter().copied().collect(),
+            low_space_shelves: low_space.map(|(shelf, class)| (*shelf, *class)).collect(),
             unfit_shelves: unfit_shelves.copied().collect(),
         };
         rpc::write_request(&row, &[])
@@ -39,14 +39,14 @@ impl<C: GroupTypes> Peers<C> {
         &self,
         from: NodeId,
         bad_shelves: Vec<ShelfId>,
-        short_of_room: Vec<(ShelfId, FreeSpaceClass)>,
+        low_space_shelves: Vec<(ShelfId, FreeSpaceClass)>,
         unfit_shelves: Vec<ShelfId>,
     ) -> Bytes {
         self.record_caller(from);
         self.health.modify(|health| {
             let changed = [
                 health.set_bad(from, bad_shelves),
-                health.set_low_space(from, short_of_room),
+                health.set_low_space(from, low_space_shelves),
                 health.set_unfit(from, unfit_shelves),
             ];
             changed.contains(&true)
@@ -56,35 +56,36 @@ impl<C: GroupTypes> Peers<C> {
     }
 }
 
-async fn probe_loop<C: GroupTypes>(peers: Weak<Peers<C>>, node: NodeId, wanted: Weak<()>) {
-    let dead_after = Duration::from_millis(DEAD_AFTER_MS);
+async fn probe_loop<C: GroupTypes>(peers: Weak<Peers<C>>, node: NodeId, probe_guard: Weak<()>) {
+    let liveness_timeout = Duration::from_millis(LIVENESS_TIMEOUT_MS);
     let mut last_reply_at = C::now();
     // The time before the first reply is start-up and is not recorded as silence.
-    let mut silences: Option<metrics::Histogram> = None;
+    let mut silence_histogram: Option<metrics::Histogram> = None;
     loop {
         let Some(peers) = peers.upgrade() else { return };
-        if wanted.strong_count() == 0 {
-            return peers.forget(node);
+        if probe_guard.strong_count() == 0 {
+            return peers.clear_health(node);
         }
         let frame = peers.liveness_frame(&peers.health());
-        let (sent, sent_ms) = (C::now(), peers.timeline.mono_ms());
-        if let Ok(reply) = peers.call(node, Class::Vote, frame.clone(), dead_after).await {
-            match &silences {
-                Some(silences) => silences.record(last_reply_at.elapsed().as_secs_f64()),
+        let (sent_at, sent_ms) = (C::now(), peers.timeline.mono_ms());
+        if let Ok(reply) = peers.call(node, Class::Vote, frame.clone(), liveness_timeout).await {
+            match &silence_histogram {
+                Some(silence_histogram) => silence_histogram.record(last_reply_at.elapsed().as_secs_f64()),
                 None => {
-                    silences = Some(metrics::histogram!("holdfast_node_silence_seconds", "node" => node.to_string()))
+                    silence_histogram =
+                        Some(metrics::histogram!("holdfast_node_silence_seconds", "node" => node.to_string()))
                 }
             }
             last_reply_at = C::now();
             if let Ok((ReplyRow::Alive { clock_ms }, _)) = rpc::read_reply(&reply) {
                 peers.timeline.record_peer_time(node, sent_ms, clock_ms);
             }
-            peers.round_trips.borrow().insert(node, sent.elapsed());
+            peers.round_trips.borrow().insert(node, sent_at.elapsed());
         } else {
             peers.round_trips.borrow().remove(&node);
         }
-        let stays_dead = silences.is_none() && peers.health().dead.contains(&node);
-        let is_dead = stays_dead || last_reply_at.elapsed() >= dead_after;
+        let stays_dead = silence_histogram.is_none() && peers.health().dead.contains(&node);
+        let is_dead = stays_dead || last_reply_at.elapsed() >= liveness_timeout;
         if peers.health.modify(|health| health.set_dead(node, is_dead)) {
             if is_dead {
                 tracing::warn!(%node, "node does not answer");
@@ -94,6 +95,6 @@ async fn probe_loop<C: GroupTypes>(peers: Weak<Peers<C>>, node: NodeId, wanted: 
         }
         // Report a shelf failure immediately, because failover of its groups depends on it.
         let frame_changed = peers.health.wait_for(|health| peers.liveness_frame(health) != frame);
-        let _ = C::timeout(Duration::from_millis(LIVENESS_MS), frame_changed).await;
+        let _ = C::timeout(Duration::from_millis(LIVENESS_INTERVAL_MS), frame_changed).await;
     }
 }

@@ -30,11 +30,11 @@ use mail_model::{NodeId, ShelfId};
 use openraft::type_config::TypeConfigExt;
 use placement::FreeSpaceClass;
 
-use self::others::Others;
+use self::others::OtherNodes;
 use self::shared_frames::AppendQueues;
 use self::timeline::Timeline;
 use crate::api::BoxFuture;
-use crate::limits::NEAR_MS;
+use crate::limits::SHARED_FRAME_RTT_MS_MAX;
 use crate::transport::{Class, Handler, Transport, TransportError};
 use crate::types::{GroupTypes, ReplicaPlace};
 use crate::watched::Watched;
@@ -49,7 +49,7 @@ pub(crate) struct Peers<C: GroupTypes> {
     transport: OnceLock<Arc<dyn Transport>>,
     /// This node's request handler.
     local_handler: OnceLock<Weak<dyn Handler>>,
-    others: Mutex<Others>,
+    other_nodes: Mutex<OtherNodes>,
     health: Watched<Health>,
     timeline: Timeline<C>,
     append_queues: AppendQueues,
@@ -59,22 +59,22 @@ pub(crate) struct Peers<C: GroupTypes> {
 
 impl<C: GroupTypes> Peers<C> {
     /// A cluster of `node` and `other_node_count` further nodes, none of them reachable yet.
-    pub(crate) fn new(node: NodeId, others: usize, clock: Arc<dyn Clock>) -> Self {
+    pub(crate) fn new(node: NodeId, other_node_count: usize, clock: Arc<dyn Clock>) -> Self {
         Self {
             node,
             transport: OnceLock::new(),
             local_handler: OnceLock::new(),
-            others: Mutex::default(),
+            other_nodes: Mutex::default(),
             health: Watched::default(),
-            timeline: Timeline::new(clock, others),
+            timeline: Timeline::new(clock, other_node_count),
             append_queues: AppendQueues::default(),
             round_trips: Watched::default(),
         }
     }
 
     /// Sets the handler for this node's requests to itself. Only the first call has an effect.
-    pub(crate) fn set_local_handler(&self, own: Weak<dyn Handler>) {
-        let _ = self.local_handler.set(own);
+    pub(crate) fn set_local_handler(&self, handler: Weak<dyn Handler>) {
+        let _ = self.local_handler.set(handler);
     }
 
     /// Sets the transport. Only the first call has an effect.
@@ -98,8 +98,8 @@ impl<C: GroupTypes> Peers<C> {
     }
 
     /// Whether the round trip to a node is short enough for a request to wait for the previous request.
-    pub(crate) fn is_near(&self, node: NodeId) -> bool {
-        node == self.node || self.round_trip(node) <= Duration::from_millis(NEAR_MS)
+    pub(crate) fn has_low_latency(&self, node: NodeId) -> bool {
+        node == self.node || self.round_trip(node) <= Duration::from_millis(SHARED_FRAME_RTT_MS_MAX)
     }
 
     /// Sends a request to a node, which may be this one.
@@ -112,8 +112,8 @@ impl<C: GroupTypes> Peers<C> {
     ) -> Result<Bytes, TransportError> {
         let unreachable = TransportError::Unreachable(to);
         if to == self.node {
-            let own = self.local_handler.get().and_then(Weak::upgrade).ok_or(unreachable)?;
-            let answer = C::timeout(timeout, own.handle(to, frame)).await;
+            let handler = self.local_handler.get().and_then(Weak::upgrade).ok_or(unreachable)?;
+            let answer = C::timeout(timeout, handler.handle(to, frame)).await;
             return answer.map_err(|_| TransportError::NoReply(to, "no answer in time".to_owned()));
         }
         match self.transport.get() {
@@ -145,8 +145,8 @@ impl<C: GroupTypes> Peers<C> {
     }
 
     /// Waits until the health differs from `previous`. Cancel safe.
-    pub(crate) async fn wait_for_change(&self, known: &Health) {
-        self.health.wait_for(|health| health != known).await;
+    pub(crate) async fn wait_for_change(&self, previous: &Health) {
+        self.health.wait_for(|health| health != previous).await;
     }
 
     /// Records which local shelves are low on space.
@@ -162,15 +162,15 @@ impl<C: GroupTypes> Peers<C> {
     /// Records whether a local shelf is usable.
     pub(crate) fn set_local_shelf_failed(&self, shelf: ShelfId, is_bad: bool) {
         self.health.modify(|health| match is_bad {
-            true => health.own_bad_shelves.insert(shelf),
-            false => health.own_bad_shelves.remove(&shelf),
+            true => health.local_bad_shelves.insert(shelf),
+            false => health.local_bad_shelves.remove(&shelf),
         });
     }
 
     /// A predicate for locations that should not lead because of their clock, shelf or node.
     pub(crate) fn unfit_to_lead(&self) -> impl Fn(ReplicaPlace) -> bool + Send + Sync + use<C> {
-        let (health, off) = (self.health().clone(), self.timeline.skewed_nodes(self.node));
-        move |place| health.is_unfit(place) || off.contains(&place.node)
+        let (health, skewed_nodes) = (self.health().clone(), self.timeline.skewed_nodes(self.node));
+        move |place| health.is_unfit(place) || skewed_nodes.contains(&place.node)
     }
 }
 

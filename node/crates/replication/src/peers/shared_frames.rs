@@ -22,7 +22,7 @@ use tokio::sync::oneshot;
 use super::{Outgoing, Peers};
 use crate::api::BoxFuture;
 use crate::limits::{
-    BEAT_FRAMES_MAX, BEATS_PER_FRAME_MAX, ENTRY_FRAMES_MAX, SHARED_FRAME_BYTES_MAX, SHARED_REQUEST_BYTES_MAX,
+    ENTRY_FRAMES_MAX, HEARTBEAT_FRAMES_MAX, HEARTBEATS_PER_FRAME_MAX, SHARED_FRAME_BYTES_MAX, SHARED_REQUEST_BYTES_MAX,
 };
 use crate::rpc::{self, ReplyRow};
 use crate::transport::{Class, ReplicaTransport, TransportError};
@@ -55,7 +55,7 @@ impl AppendQueues {
         let mut queues = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let queue = queues.entry(to).or_default();
         queue.waiting.extend(request);
-        if Arc::strong_count(&queue.in_flight) > to.1.map_or(BEAT_FRAMES_MAX, |_| ENTRY_FRAMES_MAX) {
+        if Arc::strong_count(&queue.in_flight) > to.1.map_or(HEARTBEAT_FRAMES_MAX, |_| ENTRY_FRAMES_MAX) {
             return None;
         }
         // Drop abandoned requests. They would pile up while a node is unreachable, and delay new requests afterwards.
@@ -64,15 +64,15 @@ impl AppendQueues {
             return None;
         }
         let mut bytes = 0;
-        let fitting = queue
+        let batch = queue
             .waiting
             .iter()
-            .take(BEATS_PER_FRAME_MAX)
+            .take(HEARTBEATS_PER_FRAME_MAX)
             .take_while(|(request, _)| {
                 bytes += request.len();
                 bytes <= SHARED_FRAME_BYTES_MAX
             });
-        let count = fitting.count();
+        let count = batch.count();
         Some((queue.in_flight.clone(), queue.waiting.drain(..count).collect()))
     }
 }
@@ -87,7 +87,7 @@ impl<C: GroupTypes> ReplicaTransport for Outgoing<C> {
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
         Box::pin(async move {
             let peers = self.0.upgrade().ok_or(TransportError::Unreachable(to.node))?;
-            let may_wait = class == Class::Vote || peers.is_near(to.node);
+            let may_wait = class == Class::Vote || peers.has_low_latency(to.node);
             if to.node != peers.node && may_wait && request.len() <= SHARED_REQUEST_BYTES_MAX {
                 let target = (to.node, (class == Class::Log).then_some(to.shelf));
                 let (waiter, answer) = oneshot::channel();
@@ -127,11 +127,11 @@ async fn send<C: GroupTypes>(peers: Arc<Peers<C>>, to: Target, class: Class, fra
 /// The replies to one frame's requests, in order. `None` marks a missing reply.
 fn split_replies(reply: &Bytes) -> Vec<Option<Result<Bytes, TransportError>>> {
     let answers = match rpc::read_reply(reply) {
-        Ok((ReplyRow::Shared { lengths }, rest)) => rpc::shared_parts(&lengths, rest).unwrap_or_default(),
+        Ok((ReplyRow::Shared { lengths }, body)) => rpc::shared_parts(&lengths, body).unwrap_or_default(),
         _ => Vec::new(),
     };
-    let is_there = |answer: Bytes| (!answer.is_empty()).then_some(Ok(answer));
-    answers.into_iter().map(is_there).collect()
+    let non_empty = |answer: Bytes| (!answer.is_empty()).then_some(Ok(answer));
+    answers.into_iter().map(non_empty).collect()
 }
 
 #[cfg(test)]
@@ -140,68 +140,71 @@ mod tests {
 
     #[test]
     fn heartbeats_are_batched_only_at_the_in_flight_limit() {
-        let (beats, to) = (AppendQueues::default(), (NodeId([1; 16]), None));
+        let (queues, to) = (AppendQueues::default(), (NodeId([1; 16]), None));
         let mut answers = Vec::new();
         let mut beat = || {
             let (waiter, answer) = oneshot::channel();
             answers.push(answer);
             Some((Bytes::new(), waiter))
         };
-        let frames = (0..BEAT_FRAMES_MAX).map(|_| beats.next(to, beat()).expect("there is room for a frame"));
+        let frames = (0..HEARTBEAT_FRAMES_MAX).map(|_| queues.next(to, beat()).expect("there is room for a frame"));
         let mut frames: Vec<Frame> = frames.collect();
-        assert!(frames.iter().all(|(_, carried)| carried.len() == 1));
-        for _ in 0..=BEATS_PER_FRAME_MAX {
-            assert!(beats.next(to, beat()).is_none());
+        assert!(frames.iter().all(|(_, batch)| batch.len() == 1));
+        for _ in 0..=HEARTBEATS_PER_FRAME_MAX {
+            assert!(queues.next(to, beat()).is_none());
         }
         drop(frames.pop());
-        let (under_way, carried) = beats.next(to, None).expect("others wait");
-        assert_eq!(carried.len(), BEATS_PER_FRAME_MAX);
-        assert!(beats.next(to, None).is_none(), "as many are under way as may be");
-        drop(under_way);
-        assert_eq!(beats.next(to, None).map(|(_, carried)| carried.len()), Some(1));
-        assert!(beats.next(to, None).is_none(), "nothing waits");
-        assert!(beats.next((NodeId([2; 16]), None), beat()).is_some(), "to another node");
+        let (in_flight_guard, batch) = queues.next(to, None).expect("others wait");
+        assert_eq!(batch.len(), HEARTBEATS_PER_FRAME_MAX);
+        assert!(queues.next(to, None).is_none(), "as many are under way as may be");
+        drop(in_flight_guard);
+        assert_eq!(queues.next(to, None).map(|(_, batch)| batch.len()), Some(1));
+        assert!(queues.next(to, None).is_none(), "nothing waits");
+        assert!(
+            queues.next((NodeId([2; 16]), None), beat()).is_some(),
+            "to another node"
+        );
         drop(answers);
     }
 
     #[test]
     fn entries_wait_only_for_their_own_shelf_and_fill_frames_of_a_bounded_size() {
-        let (lines, to) = (AppendQueues::default(), |shelf| {
+        let (queues, to) = (AppendQueues::default(), |shelf| {
             (NodeId([1; 16]), Some(ShelfId([shelf; 16])))
         });
         let mut answers = Vec::new();
         let mut send = |shelf| {
             let (waiter, answer) = oneshot::channel();
             answers.push(answer);
-            lines.next(to(shelf), Some((vec![0; SHARED_REQUEST_BYTES_MAX].into(), waiter)))
+            queues.next(to(shelf), Some((vec![0; SHARED_REQUEST_BYTES_MAX].into(), waiter)))
         };
-        let under_way: Vec<Frame> = (0..20).filter_map(|_| send(1)).collect();
-        assert_eq!(under_way.len(), ENTRY_FRAMES_MAX);
+        let frames_in_flight: Vec<Frame> = (0..20).filter_map(|_| send(1)).collect();
+        assert_eq!(frames_in_flight.len(), ENTRY_FRAMES_MAX);
         assert!(send(2).is_some());
-        drop(under_way);
-        let (_, carried) = lines.next(to(1), None).expect("others wait");
-        assert_eq!(carried.len() * SHARED_REQUEST_BYTES_MAX, SHARED_FRAME_BYTES_MAX);
+        drop(frames_in_flight);
+        let (_, batch) = queues.next(to(1), None).expect("others wait");
+        assert_eq!(batch.len() * SHARED_REQUEST_BYTES_MAX, SHARED_FRAME_BYTES_MAX);
     }
 
     #[test]
     fn abandoned_heartbeats_are_not_sent() {
-        let (beats, to) = (AppendQueues::default(), (NodeId([1; 16]), None));
+        let (queues, to) = (AppendQueues::default(), (NodeId([1; 16]), None));
         let beat = |_| {
             let (waiter, answer) = oneshot::channel();
-            (beats.next(to, Some((Bytes::new(), waiter))), answer)
+            (queues.next(to, Some((Bytes::new(), waiter))), answer)
         };
-        let (frames, answers): (Vec<Option<Frame>>, Vec<_>) = (0..=BEAT_FRAMES_MAX).map(beat).unzip();
+        let (frames, answers): (Vec<Option<Frame>>, Vec<_>) = (0..=HEARTBEAT_FRAMES_MAX).map(beat).unzip();
         assert!(frames.last().is_some_and(Option::is_none), "the last one waits");
         drop((frames, answers));
-        assert!(beats.next(to, None).is_none());
+        assert!(queues.next(to, None).is_none());
     }
 
     #[test]
     fn missing_reply_in_a_shared_frame_is_reported() {
         let answers = [Bytes::from_static(b"one"), Bytes::new(), Bytes::from_static(b"three")];
-        let told = split_replies(&rpc::shared_reply(&answers));
-        let there: Vec<bool> = told.iter().map(Option::is_some).collect();
-        assert_eq!(there, [true, false, true]);
+        let replies = split_replies(&rpc::shared_reply(&answers));
+        let is_present: Vec<bool> = replies.iter().map(Option::is_some).collect();
+        assert_eq!(is_present, [true, false, true]);
         assert!(split_replies(&rpc::refused("an older node")).is_empty());
     }
 }

@@ -16,29 +16,29 @@ use crate::types::{GroupTypes, InstantOf};
 pub(crate) struct Timeline<C: GroupTypes> {
     clock: Arc<dyn Clock>,
     monitor: Mutex<ClockMonitor>,
-    started: InstantOf<C>,
+    started_at: InstantOf<C>,
 }
 
 impl<C: GroupTypes> Timeline<C> {
     /// Starts the timeline now, in a cluster with `other_nodes` further nodes.
-    pub(super) fn new(clock: Arc<dyn Clock>, others: usize) -> Self {
+    pub(super) fn new(clock: Arc<dyn Clock>, other_nodes: usize) -> Self {
         Self {
             clock,
-            monitor: Mutex::new(ClockMonitor::new(others)),
-            started: C::now(),
+            monitor: Mutex::new(ClockMonitor::new(other_nodes)),
+            started_at: C::now(),
         }
     }
 
     /// Sets the number of other nodes in the cluster.
-    pub(super) fn set_others(&self, others: usize) {
-        self.monitor().others = others;
+    pub(super) fn set_other_node_count(&self, count: usize) {
+        self.monitor().other_node_count = count;
     }
 
     fn monitor(&self) -> MutexGuard<'_, ClockMonitor> {
         self.monitor.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn instants(&self) -> ClockReading {
+    fn read_clocks(&self) -> ClockReading {
         ClockReading {
             mono_ms: self.mono_ms(),
             wall_ms: self.clock.now_ms(),
@@ -47,7 +47,7 @@ impl<C: GroupTypes> Timeline<C> {
 
     /// Time since this node started.
     pub(crate) fn uptime(&self) -> Duration {
-        self.started.elapsed()
+        self.started_at.elapsed()
     }
 
     /// The uptime in milliseconds.
@@ -57,17 +57,17 @@ impl<C: GroupTypes> Timeline<C> {
 
     /// Log time for a new proposal, in milliseconds since 1970.
     pub(crate) fn stamp_ms(&self) -> u64 {
-        self.monitor().stamp_ms(self.instants())
+        self.monitor().stamp_ms(self.read_clocks())
     }
 
     /// This node's time as reported to other nodes, in milliseconds since 1970.
     pub(super) fn now_ms(&self) -> u64 {
-        self.monitor().timeline_ms(self.instants())
+        self.monitor().timeline_ms(self.read_clocks())
     }
 
     /// The status of this node's clock relative to the other nodes' clocks.
     pub(crate) fn status(&self) -> ClockStatus {
-        self.monitor().status(self.instants())
+        self.monitor().status(self.read_clocks())
     }
 
     /// Records another node's time, assumed to be read midway through a round trip that began at `sent_ms` of
@@ -81,10 +81,10 @@ impl<C: GroupTypes> Timeline<C> {
     }
 
     /// Nodes whose clocks are off the median, including `local_node` if its clock is.
-    pub(super) fn skewed_nodes(&self, own: NodeId) -> BTreeSet<NodeId> {
-        let now = self.instants();
+    pub(super) fn skewed_nodes(&self, local_node: NodeId) -> BTreeSet<NodeId> {
+        let now = self.read_clocks();
         let mut monitor = self.monitor();
-        let own = monitor.status(now).is_off.then_some(own);
-        monitor.skewed_peers(now).into_iter().chain(own).collect()
+        let local_node = monitor.status(now).is_skewed.then_some(local_node);
+        monitor.skewed_peers(now).into_iter().chain(local_node).collect()
     }
 }

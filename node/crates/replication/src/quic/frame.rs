@@ -203,18 +203,18 @@ pub(super) async fn read_bytes(
     budget: &Budget,
 ) -> Result<(Bytes, OwnedSemaphorePermit), FrameError> {
     let permit = budget.try_reserve(len)?;
-    let mut whole = BytesMut::new();
-    while whole.len() < len {
-        let Some(chunk) = stream.read_chunk(len - whole.len(), true).await? else {
+    let mut buffer = BytesMut::new();
+    while buffer.len() < len {
+        let Some(chunk) = stream.read_chunk(len - buffer.len(), true).await? else {
             return Err(FrameError::Short);
         };
         // Always copy: a chunk pins its receive buffer, and entries are long-lived.
-        if whole.is_empty() {
-            whole.reserve(len);
+        if buffer.is_empty() {
+            buffer.reserve(len);
         }
-        whole.extend_from_slice(&chunk.bytes);
+        buffer.extend_from_slice(&chunk.bytes);
     }
-    Ok((whole.freeze(), permit))
+    Ok((buffer.freeze(), permit))
 }
 
 #[cfg(test)]

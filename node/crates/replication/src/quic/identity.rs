@@ -11,15 +11,15 @@ use rustls::pki_types::CertificateDer;
 use x509_parser::prelude::{FromDer, GeneralName, X509Certificate};
 
 /// The suffix after the node id in a certificate's DNS name.
-const DOMAIN: &str = ".node.holdfast";
+const NODE_NAME_SUFFIX: &str = ".node.holdfast";
 
 /// The top-level domain reserved for cluster members: nodes and administrators.
-const RESERVED: &str = "holdfast";
+const RESERVED_TLD: &str = "holdfast";
 
 /// The name that the certificate of `node` must carry.
 #[must_use]
 pub fn server_name(node: NodeId) -> String {
-    format!("{node}{DOMAIN}")
+    format!("{node}{NODE_NAME_SUFFIX}")
 }
 
 /// The node that a verified connection belongs to, from `quinn::Connection::peer_identity`.
@@ -37,14 +37,14 @@ fn node_of(certificate: &CertificateDer<'_>) -> Option<NodeId> {
     let (_, certificate) = X509Certificate::from_der(certificate).ok()?;
     let names = certificate.subject_alternative_name().ok()??;
     let mut members = names.value.general_names.iter().filter_map(|name| match name {
-        GeneralName::DNSName(name) if name.rsplit('.').next() == Some(RESERVED) => Some(*name),
+        GeneralName::DNSName(name) if name.rsplit('.').next() == Some(RESERVED_TLD) => Some(*name),
         _ => None,
     });
-    let only = members.next()?;
+    let member_name = members.next()?;
     if members.next().is_some() {
         return None;
     }
-    only.strip_suffix(DOMAIN)?.parse().ok()
+    member_name.strip_suffix(NODE_NAME_SUFFIX)?.parse().ok()
 }
 
 #[cfg(test)]
@@ -54,30 +54,33 @@ mod tests {
     const ONE: &str = "00000000-0000-0000-0000-000000000001.node.holdfast";
     const TWO: &str = "00000000-0000-0000-0000-000000000002.node.holdfast";
 
-    fn named(names: &[&str]) -> Option<NodeId> {
+    fn identity_for_names(names: &[&str]) -> Option<NodeId> {
         let names: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
-        let made = rcgen::generate_simple_self_signed(names).expect("a certificate");
-        node_of(made.cert.der())
+        let generated = rcgen::generate_simple_self_signed(names).expect("a certificate");
+        node_of(generated.cert.der())
     }
 
     #[test]
     fn server_name_round_trips_to_the_node_id() {
         let node = NodeId([7; 16]);
-        assert_eq!(named(&[&server_name(node)]), Some(node));
+        assert_eq!(identity_for_names(&[&server_name(node)]), Some(node));
     }
 
     #[test]
     fn other_names_beside_the_node_do_not_matter() {
-        assert_eq!(named(&["localhost", ONE]), Some(NodeId(1_u128.to_be_bytes())));
+        assert_eq!(
+            identity_for_names(&["localhost", ONE]),
+            Some(NodeId(1_u128.to_be_bytes()))
+        );
     }
 
     #[test]
     fn certificate_must_name_exactly_one_node_and_no_administrator() {
-        assert_eq!(named(&["localhost"]), None);
-        assert_eq!(named(&["not-an-id.node.holdfast"]), None);
-        assert_eq!(named(&[ONE, TWO]), None);
-        assert_eq!(named(&["anna.admin.holdfast"]), None);
-        assert_eq!(named(&[ONE, "anna.admin.holdfast"]), None);
+        assert_eq!(identity_for_names(&["localhost"]), None);
+        assert_eq!(identity_for_names(&["not-an-id.node.holdfast"]), None);
+        assert_eq!(identity_for_names(&[ONE, TWO]), None);
+        assert_eq!(identity_for_names(&["anna.admin.holdfast"]), None);
+        assert_eq!(identity_for_names(&[ONE, "anna.admin.holdfast"]), None);
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use mail_model::limits::Bound;
 
-use crate::limits::{BEATS_PER_FRAME_MAX, BLOB_BYTES_MAX, COPY_BYTES_MAX, REPLICATE_BYTES_MAX};
+use crate::limits::{BLOB_BYTES_MAX, COPY_BYTES_MAX, HEARTBEATS_PER_FRAME_MAX, REPLICATE_BYTES_MAX};
 use crate::transport::Class;
 
 /// Bounds of one class of frames, for each pair of nodes and each direction.
@@ -66,7 +66,7 @@ impl ClassLimits {
         }
     }
 
-    const fn holds(&self) -> bool {
+    const fn is_consistent(&self) -> bool {
         let largest = if self.request_bytes_max > self.reply_bytes_max {
             self.request_bytes_max
         } else {
@@ -74,8 +74,8 @@ impl ClassLimits {
         };
         self.bytes_max >= largest
             && self.bytes_max <= u32::MAX as usize
-            && self.calls_max * SERVED_PER_CALL <= u32::MAX as usize
-            && self.calls_max * SERVED_PER_CALL >= STREAMS_AT_FIRST as usize
+            && self.calls_max * SERVER_CONCURRENCY_FACTOR <= u32::MAX as usize
+            && self.calls_max * SERVER_CONCURRENCY_FACTOR >= INITIAL_STREAMS_MAX as usize
     }
 }
 
@@ -89,16 +89,16 @@ impl Bound for ClassLimits {
             (".receive_window_bytes", u64::from(self.receive_window_bytes)),
             (".send_window_bytes", u64::from(self.send_window_bytes)),
         ];
-        numbers.map(|(which, value)| (which, value, None)).into()
+        numbers.map(|(suffix, value)| (suffix, value, None)).into()
     }
 }
 
 /// How many requests a node serves at once for each call that its peer may have in flight. The margin covers requests that
 /// briefly outlive their caller's deadline, and requests from the peer's previous process.
-pub const SERVED_PER_CALL: usize = 2;
+pub const SERVER_CONCURRENCY_FACTOR: usize = 2;
 
 /// Streams that a new connection may open before the peer announces the limit for its class.
-pub const STREAMS_AT_FIRST: u32 = 128;
+pub const INITIAL_STREAMS_MAX: u32 = 128;
 
 /// Calls that may queue, within their deadline, for an in-flight slot. Further calls fail immediately because they would not be
 /// served in time.
@@ -121,7 +121,7 @@ pub const HANDSHAKES_MAX: usize = 64;
 pub const HANDSHAKES_RESERVED: usize = 64;
 
 /// Server-side timeout for one handshake.
-pub const HANDSHAKE_MAX: Duration = Duration::from_secs(3);
+pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Bytes buffered per connection attempt until it is accepted or refused.
 pub const ATTEMPT_BYTES_MAX: u64 = 64 << 10;
@@ -132,10 +132,10 @@ pub const ATTEMPTS_BYTES_MAX: u64 = 4 << 20;
 pub const CONNECTION_ID_BYTES: usize = 8;
 
 /// Connect timeout per address. With [`INITIAL_RTT`], a lost first datagram is retransmitted twice within this time.
-pub const DIAL_MAX: Duration = Duration::from_millis(1_500);
+pub const DIAL_TIMEOUT: Duration = Duration::from_millis(1_500);
 
 /// The initial round-trip estimate. Nodes are assumed to be in one building or one town.
-pub const FIRST_RTT: Duration = Duration::from_millis(100);
+pub const INITIAL_RTT: Duration = Duration::from_millis(100);
 
 /// Addresses of one peer that are tried, in the order of the table.
 pub const ADDRESSES_PER_PEER_MAX: usize = 4;
@@ -145,26 +145,26 @@ pub const ATTEMPTS_PER_CALL_MAX: usize = 3;
 
 /// Backoff after the first failed dial. It doubles with each further failure. Half of the backoff is jitter, so that nodes do not
 /// dial at the same time.
-pub const BACK_OFF_MIN: Duration = Duration::from_millis(50);
+pub const BACKOFF_MIN: Duration = Duration::from_millis(50);
 /// Maximum backoff between dials, and so the longest delay before a started node is found. An inbound connection from the peer
 /// ends the backoff.
-pub const BACK_OFF_MAX: Duration = Duration::from_secs(1);
+pub const BACKOFF_MAX: Duration = Duration::from_secs(1);
 
 /// Idle timeout of a connection. The layer above detects failures much earlier. This timeout only frees a dead peer's resources
 /// and fails calls with long deadlines.
-pub const IDLE_MAX: Duration = Duration::from_secs(2);
+pub const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Keep-alive interval. Three probes may be lost.
-pub const KEEP_ALIVE: Duration = Duration::from_millis(500);
+pub const KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Timeout for a request header after its stream opens.
-pub const REQUEST_HEAD_MAX: Duration = Duration::from_secs(5);
+pub const REQUEST_HEAD_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Maximum processing time of a request, whatever timeout its caller sent.
-pub const HANDLE_MAX: Duration = Duration::from_secs(60);
+pub const HANDLER_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// How long a closing transport waits for its peers to be notified.
-pub const FAREWELL_MAX: Duration = Duration::from_millis(500);
+pub const CLOSE_NOTIFY_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// UDP socket buffer size for all connections together: a few milliseconds of a fast link. The kernel may grant less.
 pub const SOCKET_BUFFER_BYTES: usize = 8 << 20;
@@ -181,26 +181,27 @@ pub const DATAGRAM_BYTES_MAX: u16 = 6_500;
 // quinn hands the kernel ten datagrams at once, as one UDP packet. If that packet is too large, the datagrams are dropped without
 // an error.
 const _: () = assert!(1_200 <= DATAGRAM_BYTES_MAX && 10 * DATAGRAM_BYTES_MAX as u32 <= 65_507);
-const _: () = assert!(VOTE.holds() && LOG.holds() && BULK.holds());
+const _: () = assert!(VOTE.is_consistent() && LOG.is_consistent() && BULK.is_consistent());
 // One batch from the replication log reader, with a record header per entry, must fit in one request.
 const _: () = assert!(2 * REPLICATE_BYTES_MAX <= LOG.request_bytes_max);
 const _: () = assert!(2 * BLOB_BYTES_MAX <= BULK.request_bytes_max && 2 * BLOB_BYTES_MAX <= BULK.reply_bytes_max);
 const _: () = assert!(2 * COPY_BYTES_MAX <= BULK.request_bytes_max && BLOB_BYTES_MAX < COPY_BYTES_MAX);
 // A heartbeat takes less than half of the 256 bytes assumed here.
-const _: () = assert!(256 * BEATS_PER_FRAME_MAX < VOTE.request_bytes_max);
+const _: () = assert!(256 * HEARTBEATS_PER_FRAME_MAX < VOTE.request_bytes_max);
 // Votes never exhaust the byte budget.
 const _: () = assert!(VOTE.request_bytes_max * VOTE.calls_max <= VOTE.bytes_max);
-const _: () = assert!(KEEP_ALIVE.as_millis() * 4 <= IDLE_MAX.as_millis());
-const _: () = assert!(BACK_OFF_MIN.as_millis() <= BACK_OFF_MAX.as_millis());
+const _: () = assert!(KEEP_ALIVE_INTERVAL.as_millis() * 4 <= IDLE_TIMEOUT.as_millis());
+const _: () = assert!(BACKOFF_MIN.as_millis() <= BACKOFF_MAX.as_millis());
 // QUIC's probe timeout (PTO) is three times the initial RTT, then doubles: 300 ms, 900 ms.
-const _: () = assert!(FIRST_RTT.as_millis() * 9 < DIAL_MAX.as_millis());
-const _: () = assert!(DIAL_MAX.as_millis() < HANDSHAKE_MAX.as_millis());
+const _: () = assert!(INITIAL_RTT.as_millis() * 9 < DIAL_TIMEOUT.as_millis());
+const _: () = assert!(DIAL_TIMEOUT.as_millis() < HANDSHAKE_TIMEOUT.as_millis());
 
 mail_model::limits_table!("replication: quic":
-    VOTE, LOG, BULK, SERVED_PER_CALL, STREAMS_AT_FIRST, CALLS_WAITING_MAX, STREAM_WINDOW_BYTES,
-    CONNECTIONS_PER_PEER_AND_CLASS, CONNECTIONS_MAX, HANDSHAKES_MAX, HANDSHAKE_MAX, ATTEMPT_BYTES_MAX,
-    HANDSHAKES_RESERVED, FORMER_KEY_GRACE, HANDSHAKE_BYTES_MAX,
-    ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, DIAL_MAX, FIRST_RTT, ADDRESSES_PER_PEER_MAX, ATTEMPTS_PER_CALL_MAX,
-    BACK_OFF_MIN, BACK_OFF_MAX, IDLE_MAX, KEEP_ALIVE, REQUEST_HEAD_MAX, HANDLE_MAX, FAREWELL_MAX, SOCKET_BUFFER_BYTES,
-    DATAGRAM_BYTES_MAX,
+    VOTE, LOG, BULK, SERVER_CONCURRENCY_FACTOR as "SERVED_PER_CALL", INITIAL_STREAMS_MAX as "STREAMS_AT_FIRST",
+    CALLS_WAITING_MAX, STREAM_WINDOW_BYTES, CONNECTIONS_PER_PEER_AND_CLASS, CONNECTIONS_MAX, HANDSHAKES_MAX,
+    HANDSHAKE_TIMEOUT as "HANDSHAKE_MAX", ATTEMPT_BYTES_MAX, HANDSHAKES_RESERVED, FORMER_KEY_GRACE, HANDSHAKE_BYTES_MAX,
+    ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, DIAL_TIMEOUT as "DIAL_MAX", INITIAL_RTT as "FIRST_RTT",
+    ADDRESSES_PER_PEER_MAX, ATTEMPTS_PER_CALL_MAX, BACKOFF_MIN as "BACK_OFF_MIN", BACKOFF_MAX as "BACK_OFF_MAX",
+    IDLE_TIMEOUT as "IDLE_MAX", KEEP_ALIVE_INTERVAL as "KEEP_ALIVE", REQUEST_HEAD_TIMEOUT as "REQUEST_HEAD_MAX",
+    HANDLER_TIMEOUT as "HANDLE_MAX", CLOSE_NOTIFY_TIMEOUT as "FAREWELL_MAX", SOCKET_BUFFER_BYTES, DATAGRAM_BYTES_MAX,
 );

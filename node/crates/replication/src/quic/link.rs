@@ -31,7 +31,7 @@ use tokio::time::{Instant, timeout, timeout_at};
 
 use super::frame::{Budget, Code, FrameError, VERSION, label, read_reply, request_head};
 use super::identity::{peer_of, server_name};
-use super::limits::{ATTEMPTS_PER_CALL_MAX, BACK_OFF_MAX, BACK_OFF_MIN, CALLS_WAITING_MAX, ClassLimits};
+use super::limits::{ATTEMPTS_PER_CALL_MAX, BACKOFF_MAX, BACKOFF_MIN, CALLS_WAITING_MAX, ClassLimits};
 use super::peers::{PeerTable, Refusal};
 use crate::transport::{Class, TransportError};
 
@@ -68,8 +68,8 @@ impl Links {
     /// The link to `node`, if the peer table lists the node.
     pub(super) fn link_to(&self, node: NodeId, class: Class) -> Option<Arc<Link>> {
         let mut links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = self.peers.contains_node(node);
-        if let Some(link) = links.get(&(node, class)).filter(|_| known) {
+        let is_listed = self.peers.contains_node(node);
+        if let Some(link) = links.get(&(node, class)).filter(|_| is_listed) {
             return Some(link.clone());
         }
         // Rare: a node was added or removed.
@@ -78,7 +78,7 @@ impl Links {
             link.close_if_barred(&self.peers);
             is_known
         });
-        if !known {
+        if !is_listed {
             return None;
         }
         let link = Arc::new(Link::new(node, class, self.configs.get(&class)?.clone()));
@@ -101,10 +101,10 @@ impl Links {
     /// Clears the backoff for `node`, which is alive because it has just connected to this node.
     pub(super) fn clear_backoff(&self, node: NodeId) {
         let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
-        for (_, link) in links.iter().filter(|((of, _), _)| *of == node) {
+        for (_, link) in links.iter().filter(|((peer, _), _)| *peer == node) {
             let mut state = link.state();
             if matches!(*state, State::Down { .. }) {
-                *state = State::fresh();
+                *state = State::initial();
             }
         }
     }
@@ -118,7 +118,7 @@ enum State {
 }
 
 impl State {
-    fn fresh() -> Self {
+    fn initial() -> Self {
         Self::Down {
             failures: 0,
             not_before: Instant::now(),
@@ -139,9 +139,9 @@ pub(super) struct Link {
     class: Class,
     config: quinn::ClientConfig,
     limits: ClassLimits,
-    calls: Semaphore,
-    waiting: Semaphore,
-    replies: Budget,
+    call_permits: Semaphore,
+    queue_permits: Semaphore,
+    reply_budget: Budget,
     state: Mutex<State>,
 }
 
@@ -153,10 +153,10 @@ impl Link {
             class,
             config,
             limits,
-            calls: Semaphore::new(limits.calls_max),
-            waiting: Semaphore::new(CALLS_WAITING_MAX),
-            replies: Budget::new(limits.bytes_max),
-            state: Mutex::new(State::fresh()),
+            call_permits: Semaphore::new(limits.calls_max),
+            queue_permits: Semaphore::new(CALLS_WAITING_MAX),
+            reply_budget: Budget::new(limits.bytes_max),
+            state: Mutex::new(State::initial()),
         }
     }
 
@@ -175,7 +175,7 @@ impl Link {
     fn retire(&self, predicate: impl Fn(&Connection) -> bool) {
         let mut state = self.state();
         if matches!(&*state, State::Up(connection) if predicate(connection)) {
-            *state = State::fresh();
+            *state = State::initial();
         }
     }
 
@@ -207,7 +207,7 @@ impl Link {
         }
         let _permit = self.acquire_permit().await?;
         let (connection, mut reply) = self.send(links, request, deadline, is_sent).await?;
-        match read_reply(&mut reply, self.limits.reply_bytes_max, &self.replies).await {
+        match read_reply(&mut reply, self.limits.reply_bytes_max, &self.reply_budget).await {
             Ok(reply) => Ok(reply),
             Err(FrameError::Stream(ReadError::Reset(code))) if Code::is_refusal(code) => {
                 Err(self.unreachable(&format!("refused with code {code}")))
@@ -222,14 +222,17 @@ impl Link {
 
     /// Acquires a permit for a call in flight. A burst waits, which applies backpressure. If the queue is full, the call fails.
     async fn acquire_permit(&self) -> Result<SemaphorePermit<'_>, TransportError> {
-        if let Ok(permit) = self.calls.try_acquire() {
+        if let Ok(permit) = self.call_permits.try_acquire() {
             return Ok(permit);
         }
         let _waiting = self
-            .waiting
+            .queue_permits
             .try_acquire()
             .map_err(|_| self.unreachable("too many calls are queued"))?;
-        self.calls.acquire().await.map_err(|_| self.unreachable("closed"))
+        self.call_permits
+            .acquire()
+            .await
+            .map_err(|_| self.unreachable("closed"))
     }
 
     /// Passes the whole request to QUIC and sets `is_sent` in the same step. Replaces a connection that turns out to be dead
@@ -253,8 +256,8 @@ impl Link {
                 stream,
                 is_complete: false,
             };
-            let within = deadline.saturating_duration_since(Instant::now());
-            let mut frame = [request_head(within, request.len()), request.clone()];
+            let time_left = deadline.saturating_duration_since(Instant::now());
+            let mut frame = [request_head(time_left, request.len()), request.clone()];
             match outgoing.stream.write_all_chunks(&mut frame).await {
                 Ok(()) => {
                     is_sent.store(true, Ordering::Relaxed);
@@ -270,13 +273,13 @@ impl Link {
 
     /// Returns the connection, dialing if necessary.
     async fn connection(self: &Arc<Self>, links: &Links) -> Option<Connection> {
-        let mut ended = match self.lookup_or_dial(links) {
+        let mut dial_ended = match self.lookup_or_dial(links) {
             ConnectionLookup::Connection(connection) => return Some(connection),
             ConnectionLookup::BackingOff => return None,
-            ConnectionLookup::Dial(ended) => ended,
+            ConnectionLookup::Dial(dial_ended) => dial_ended,
         };
         // The dial task sends nothing. It drops its sender once the state is set.
-        let _ = ended.changed().await;
+        let _ = dial_ended.changed().await;
         match &*self.state() {
             State::Up(connection) => Some(connection.clone()),
             State::Down { .. } | State::Dialing { .. } => None,
@@ -291,13 +294,15 @@ impl Link {
                 return ConnectionLookup::Connection(connection.clone());
             }
             State::Up(_) => 0,
-            State::Dialing { ended } => return ConnectionLookup::Dial(ended.clone()),
+            State::Dialing { ended: dial_ended } => return ConnectionLookup::Dial(dial_ended.clone()),
             State::Down { not_before, .. } if Instant::now() < *not_before => return ConnectionLookup::BackingOff,
             State::Down { failures, .. } => *failures,
         };
-        let (done, ended) = watch::channel(());
+        let (dial_guard, dial_ended) = watch::channel(());
         // A connection that is replaced here stays open until its calls in flight end.
-        *state = State::Dialing { ended: ended.clone() };
+        *state = State::Dialing {
+            ended: dial_ended.clone(),
+        };
         drop(state);
         let (link, peers) = (self.clone(), links.peers.clone());
         let (endpoint, dial_timeout) = (links.endpoint.clone(), links.dial_timeout);
@@ -305,9 +310,9 @@ impl Link {
             link.dial(&endpoint, &peers, &addresses, dial_timeout, failures).await;
             link.close_if_barred(&peers);
             link.retire(|connection| !peers.accepts_key(connection));
-            drop(done);
+            drop(dial_guard);
         });
-        ConnectionLookup::Dial(ended)
+        ConnectionLookup::Dial(dial_ended)
     }
 
     /// Tries each address for `dial_timeout`, and sets the resulting state.
@@ -319,7 +324,7 @@ impl Link {
         dial_timeout: Duration,
         failures: u32,
     ) {
-        let own_key = *peers.own_key_changes.borrow();
+        let key_changes_at_start = *peers.own_key_changes.borrow();
         for address in addresses {
             let error = match timeout(dial_timeout, self.connect(endpoint, peers, *address)).await {
                 Ok(Ok(connection)) => {
@@ -328,10 +333,10 @@ impl Link {
                     return;
                 }
                 // Ignore a refusal if this node's key has changed since the dial began.
-                Ok(Err(DialError::Refused(why)))
-                    if !peers.is_barred(self.node) && own_key == *peers.own_key_changes.borrow() =>
+                Ok(Err(DialError::Refused(refusal)))
+                    if !peers.is_barred(self.node) && key_changes_at_start == *peers.own_key_changes.borrow() =>
                 {
-                    peers.barred_by.send_replace(Some((self.node, why)));
+                    peers.barred_by.send_replace(Some((self.node, refusal)));
                     break;
                 }
                 Ok(Err(e)) => e.to_string(),
@@ -391,7 +396,7 @@ impl Link {
     fn discard_connection(&self, connection: &Connection) {
         let mut state = self.state();
         if matches!(&*state, State::Up(current) if current.stable_id() == connection.stable_id()) {
-            *state = State::fresh();
+            *state = State::initial();
         }
     }
 
@@ -457,9 +462,9 @@ pub(super) fn close_for_former_key(connection: &Connection) {
 }
 
 fn is_usable(connection: &Connection, addresses: &[SocketAddr]) -> bool {
-    let at = connection.remote_address();
-    let listed = |address: &SocketAddr| address.port() == at.port() && canonical(address) == canonical(&at);
-    connection.close_reason().is_none() && addresses.iter().any(listed)
+    let remote = connection.remote_address();
+    let is_remote = |address: &SocketAddr| address.port() == remote.port() && canonical(address) == canonical(&remote);
+    connection.close_reason().is_none() && addresses.iter().any(is_remote)
 }
 
 /// A dual-stack socket reports IPv4 addresses as IPv6-mapped ones.
@@ -469,8 +474,8 @@ fn canonical(address: &SocketAddr) -> std::net::IpAddr {
 
 /// The backoff after `failures` earlier failures and one more, scaled by the jitter factor `jitter`.
 fn backoff(failures: u32, jitter: f64) -> Duration {
-    let full = BACK_OFF_MIN.saturating_mul(2_u32.saturating_pow(failures));
-    full.min(BACK_OFF_MAX).mul_f64(jitter)
+    let uncapped = BACKOFF_MIN.saturating_mul(2_u32.saturating_pow(failures));
+    uncapped.min(BACKOFF_MAX).mul_f64(jitter)
 }
 
 #[cfg(test)]
@@ -479,10 +484,10 @@ mod tests {
 
     #[test]
     fn backoff_doubles_up_to_its_cap_and_never_overflows() {
-        assert_eq!(backoff(0, 1.0), BACK_OFF_MIN);
-        assert_eq!(backoff(1, 1.0), BACK_OFF_MIN * 2);
-        assert_eq!(backoff(1, 0.5), BACK_OFF_MIN);
-        assert_eq!(backoff(31, 1.0), BACK_OFF_MAX);
-        assert_eq!(backoff(u32::MAX, 1.0), BACK_OFF_MAX);
+        assert_eq!(backoff(0, 1.0), BACKOFF_MIN);
+        assert_eq!(backoff(1, 1.0), BACKOFF_MIN * 2);
+        assert_eq!(backoff(1, 0.5), BACKOFF_MIN);
+        assert_eq!(backoff(31, 1.0), BACKOFF_MAX);
+        assert_eq!(backoff(u32::MAX, 1.0), BACKOFF_MAX);
     }
 }

@@ -48,7 +48,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
 use self::frame::{CLASSES, Code, label};
-use self::limits::{DIAL_MAX, FAREWELL_MAX, HANDLE_MAX, HANDSHAKE_MAX, IDLE_MAX};
+use self::limits::{CLOSE_NOTIFY_TIMEOUT, DIAL_TIMEOUT, HANDLER_TIMEOUT, HANDSHAKE_TIMEOUT, IDLE_TIMEOUT};
 use self::link::Links;
 use self::server::Server;
 use crate::api::BoxFuture;
@@ -92,9 +92,9 @@ pub struct QuicTimeouts {
 impl Default for QuicTimeouts {
     fn default() -> Self {
         Self {
-            dial: DIAL_MAX,
-            handshake: HANDSHAKE_MAX,
-            idle: IDLE_MAX,
+            dial: DIAL_TIMEOUT,
+            handshake: HANDSHAKE_TIMEOUT,
+            idle: IDLE_TIMEOUT,
         }
     }
 }
@@ -124,7 +124,7 @@ pub struct QuicTransport {
     endpoint: Endpoint,
     address: SocketAddr,
     links: Arc<Links>,
-    refused: Arc<AtomicU64>,
+    refused_count: Arc<AtomicU64>,
     closing: watch::Sender<bool>,
     active_requests: watch::Receiver<usize>,
 }
@@ -137,7 +137,7 @@ impl QuicTransport {
     /// inside a tokio runtime.
     pub fn bind(config: QuicConfig, handler: Arc<dyn Handler>) -> Result<Self, QuicError> {
         let bind = config.bind;
-        let failed = |error| QuicError::Bind { bind, error };
+        let bind_error = |error| QuicError::Bind { bind, error };
         let runtime = tokio::runtime::Handle::try_current().map_err(|_| QuicError::NoRuntime)?;
         let mut clients = HashMap::new();
         for class in CLASSES {
@@ -147,10 +147,11 @@ impl QuicTransport {
             );
         }
         let server = settings::server(config.server, config.timeouts.idle)?;
-        let socket = settings::socket(bind).map_err(failed)?;
-        let setup = settings::endpoint(&config.reset_key);
-        let endpoint = Endpoint::new(setup, Some(server), socket, Arc::new(TokioRuntime)).map_err(failed)?;
-        let address = endpoint.local_addr().map_err(failed)?;
+        let socket = settings::socket(bind).map_err(bind_error)?;
+        let endpoint_config = settings::endpoint(&config.reset_key);
+        let endpoint =
+            Endpoint::new(endpoint_config, Some(server), socket, Arc::new(TokioRuntime)).map_err(bind_error)?;
+        let address = endpoint.local_addr().map_err(bind_error)?;
 
         let links = Arc::new(Links::new(
             endpoint.clone(),
@@ -158,13 +159,13 @@ impl QuicTransport {
             config.peers,
             config.timeouts.dial,
         ));
-        let refused = Arc::new(AtomicU64::new(0));
+        let refusal_counter = Arc::new(AtomicU64::new(0));
         let (closing, is_closing) = watch::channel(false);
         let (count, active_requests) = watch::channel(0);
         let server = Server::new(
             handler,
             links.clone(),
-            refused.clone(),
+            refusal_counter.clone(),
             is_closing,
             count,
             config.timeouts.handshake,
@@ -175,7 +176,7 @@ impl QuicTransport {
             endpoint,
             address,
             links,
-            refused,
+            refused_count: refusal_counter,
             closing,
             active_requests,
         })
@@ -197,19 +198,19 @@ impl QuicTransport {
     /// handshake timeouts.
     #[must_use]
     pub fn refused_handshakes(&self) -> u64 {
-        self.refused.load(Ordering::Relaxed)
+        self.refused_count.load(Ordering::Relaxed)
     }
 
     /// Shuts down gracefully: stops accepting requests and making calls, waits up to `grace_period` for running requests, and
     /// notifies the peers. Later calls return `Unreachable`.
-    pub async fn close(&self, within: Duration) {
+    pub async fn close(&self, grace_period: Duration) {
         self.closing.send_replace(true);
         self.endpoint.set_server_config(None);
         let mut active_requests = self.active_requests.clone();
         // After the timeout, peers see the connection close and report `NoReply`.
-        let _ = timeout(within, active_requests.wait_for(|count| *count == 0)).await;
+        let _ = timeout(grace_period, active_requests.wait_for(|count| *count == 0)).await;
         self.endpoint.close(Code::Closing.number(), b"closing");
-        let _ = timeout(FAREWELL_MAX, self.endpoint.wait_idle()).await;
+        let _ = timeout(CLOSE_NOTIFY_TIMEOUT, self.endpoint.wait_idle()).await;
     }
 
     async fn call_once(
@@ -234,19 +235,19 @@ impl Transport for QuicTransport {
         to: NodeId,
         class: Class,
         request: Bytes,
-        within: Duration,
+        call_timeout: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
-        let deadline = Instant::now() + within.min(HANDLE_MAX);
-        let sent = request.len();
+        let deadline = Instant::now() + call_timeout.min(HANDLER_TIMEOUT);
+        let sent_bytes = request.len();
         Box::pin(async move {
             let reply = self.call_once(to, class, request, deadline).await;
-            record_call_metrics(class, sent, &reply);
+            record_call_metrics(class, sent_bytes, &reply);
             reply
         })
     }
 }
 
-fn record_call_metrics(class: Class, sent: usize, reply: &Result<Bytes, TransportError>) {
+fn record_call_metrics(class: Class, sent_bytes: usize, reply: &Result<Bytes, TransportError>) {
     let class = label(class);
     let outcome = match reply {
         Ok(_) => "reply",
@@ -255,7 +256,7 @@ fn record_call_metrics(class: Class, sent: usize, reply: &Result<Bytes, Transpor
     };
     metrics::counter!("holdfast_transport_calls_total", "class" => class, "outcome" => outcome).increment(1);
     if let Ok(reply) = reply {
-        let bytes = u64::try_from(sent + reply.len()).unwrap_or(u64::MAX);
+        let bytes = u64::try_from(sent_bytes + reply.len()).unwrap_or(u64::MAX);
         metrics::counter!("holdfast_transport_bytes_total", "class" => class).increment(bytes);
     }
 }

@@ -68,7 +68,7 @@ impl PeerTable {
     /// Records a node's source address if the table has no address for the node. A node calls from its listening port.
     pub(super) fn learn_address(&self, node: NodeId, address: SocketAddr) {
         let mut rows = self.rows.write().unwrap_or_else(PoisonError::into_inner);
-        if rows.get(&node).is_none_or(|known| known.is_empty()) && !self.is_barred(node) {
+        if rows.get(&node).is_none_or(|listed| listed.is_empty()) && !self.is_barred(node) {
             rows.insert(node, [address].into());
         }
     }

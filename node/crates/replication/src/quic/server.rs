@@ -25,8 +25,8 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 use super::frame::{Budget, Code, FrameError, VERSION, class_of, label, read_bytes, read_request_head, reply_head};
 use super::identity::peer_of;
 use super::limits::{
-    CONNECTIONS_MAX, CONNECTIONS_PER_PEER_AND_CLASS, ClassLimits, FORMER_KEY_GRACE, HANDLE_MAX, HANDSHAKES_MAX,
-    HANDSHAKES_RESERVED, REQUEST_HEAD_MAX, SERVED_PER_CALL,
+    CONNECTIONS_MAX, CONNECTIONS_PER_PEER_AND_CLASS, ClassLimits, FORMER_KEY_GRACE, HANDLER_TIMEOUT, HANDSHAKES_MAX,
+    HANDSHAKES_RESERVED, REQUEST_HEAD_TIMEOUT, SERVER_CONCURRENCY_FACTOR,
 };
 use super::link::{Links, close_as_removed, close_for_former_key};
 use crate::transport::{Class, Handler};
@@ -36,13 +36,13 @@ pub(super) struct Server {
     handler: Arc<dyn Handler>,
     links: Arc<Links>,
     limiters: Mutex<HashMap<(NodeId, Class), Weak<PeerLimiter>>>,
-    connections: Arc<Semaphore>,
-    handshakes: Arc<Semaphore>,
+    connection_permits: Arc<Semaphore>,
+    handshake_permits: Arc<Semaphore>,
     /// Handshake permits reserved for known peers.
-    reserved: Arc<Semaphore>,
+    reserved_handshake_permits: Arc<Semaphore>,
     /// Each node's last source address. A multihomed machine may not use its listed address.
-    sources: Mutex<HashMap<NodeId, IpAddr>>,
-    refused: Arc<AtomicU64>,
+    source_addresses: Mutex<HashMap<NodeId, IpAddr>>,
+    refused_count: Arc<AtomicU64>,
     closing: watch::Receiver<bool>,
     active_requests: watch::Sender<usize>,
     handshake_timeout: Duration,
@@ -53,7 +53,7 @@ impl Server {
     pub(super) fn new(
         handler: Arc<dyn Handler>,
         links: Arc<Links>,
-        refused: Arc<AtomicU64>,
+        refusal_counter: Arc<AtomicU64>,
         closing: watch::Receiver<bool>,
         active_requests: watch::Sender<usize>,
         handshake_timeout: Duration,
@@ -62,11 +62,11 @@ impl Server {
             handler,
             links,
             limiters: Mutex::default(),
-            connections: Arc::new(Semaphore::new(CONNECTIONS_MAX)),
-            handshakes: Arc::new(Semaphore::new(HANDSHAKES_MAX)),
-            reserved: Arc::new(Semaphore::new(HANDSHAKES_RESERVED)),
-            sources: Mutex::default(),
-            refused,
+            connection_permits: Arc::new(Semaphore::new(CONNECTIONS_MAX)),
+            handshake_permits: Arc::new(Semaphore::new(HANDSHAKES_MAX)),
+            reserved_handshake_permits: Arc::new(Semaphore::new(HANDSHAKES_RESERVED)),
+            source_addresses: Mutex::default(),
+            refused_count: refusal_counter,
             closing,
             active_requests,
             handshake_timeout,
@@ -95,7 +95,7 @@ impl Server {
     fn close_barred(&self) {
         self.links.close_barred();
         let is_barred = |node: &NodeId| self.links.peers.is_barred(*node);
-        self.sources
+        self.source_addresses
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
             .retain(|node, _| !is_barred(node));
@@ -111,20 +111,20 @@ impl Server {
     fn close_former_keys(&self) {
         let is_former = |connection: &Connection| !self.links.peers.accepts_key(connection);
         self.links.retire(is_former);
-        let mut former = Vec::new();
+        let mut former_key_connections = Vec::new();
         let limiters = self.limiters.lock().unwrap_or_else(PoisonError::into_inner);
         for limiter in limiters.values().filter_map(Weak::upgrade) {
             let connections = limiter.connections.lock().unwrap_or_else(PoisonError::into_inner);
-            former.extend(connections.iter().filter(|connection| is_former(connection)).cloned());
+            former_key_connections.extend(connections.iter().filter(|connection| is_former(connection)).cloned());
         }
         tokio::spawn(async move {
             sleep(FORMER_KEY_GRACE).await;
-            former.iter().for_each(close_for_former_key);
+            former_key_connections.iter().for_each(close_for_former_key);
         });
     }
 
     fn accept_connection(self: &Arc<Self>, incoming: Incoming) {
-        let is_busy = self.handshakes.available_permits() <= HANDSHAKES_MAX / 2;
+        let is_busy = self.handshake_permits.available_permits() <= HANDSHAKES_MAX / 2;
         if is_busy && incoming.may_retry() {
             // A QUIC retry costs nothing here, and a sender with a spoofed address never receives it.
             let _ = incoming.retry();
@@ -132,8 +132,12 @@ impl Server {
         }
         let from = incoming.remote_address();
         let is_peer = incoming.remote_address_validated() && self.is_peer(from.ip());
-        let handshakes = if is_peer { &self.reserved } else { &self.handshakes };
-        let connection = self.connections.clone().try_acquire_owned();
+        let handshakes = if is_peer {
+            &self.reserved_handshake_permits
+        } else {
+            &self.handshake_permits
+        };
+        let connection = self.connection_permits.clone().try_acquire_owned();
         let (Ok(connection), Ok(handshake)) = (connection, handshakes.clone().try_acquire_owned()) else {
             self.refuse(from, "too many connections or handshakes");
             incoming.refuse();
@@ -154,18 +158,18 @@ impl Server {
     }
 
     fn is_peer(&self, address: IpAddr) -> bool {
-        let sources = self.sources.lock().unwrap_or_else(PoisonError::into_inner);
+        let sources = self.source_addresses.lock().unwrap_or_else(PoisonError::into_inner);
         sources.values().any(|source| *source == address) || self.links.peers.contains_address(address)
     }
 
     fn record_source(&self, node: NodeId, address: IpAddr) {
-        let mut sources = self.sources.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut sources = self.source_addresses.lock().unwrap_or_else(PoisonError::into_inner);
         sources.insert(node, address);
     }
 
     fn refuse(&self, from: SocketAddr, reason: &str) {
         metrics::counter!("holdfast_transport_refused_handshakes_total").increment(1);
-        let count = self.refused.fetch_add(1, Ordering::Relaxed) + 1;
+        let count = self.refused_count.fetch_add(1, Ordering::Relaxed) + 1;
         // Warn at powers of two, so that a flood cannot fill the log.
         if count.is_power_of_two() {
             tracing::warn!(%from, reason, count, "refused a connection between nodes");
@@ -243,7 +247,10 @@ impl Server {
         mut recv: RecvStream,
     ) {
         let limits = ClassLimits::of(class);
-        let mut answer = ReplyStream { send, done: false };
+        let mut answer = ReplyStream {
+            send,
+            is_finished: false,
+        };
         let admitted = match limiter.admit(&mut recv, limits).await {
             Ok(admitted) => admitted,
             Err(code) => {
@@ -254,8 +261,8 @@ impl Server {
                 return;
             }
         };
-        let handled = self.handler.handle(from, admitted.request);
-        let Ok(reply) = timeout_at(admitted.deadline, handled).await else {
+        let handler_future = self.handler.handle(from, admitted.request);
+        let Ok(reply) = timeout_at(admitted.deadline, handler_future).await else {
             answer.reset_stream(Code::TimedOut);
             return;
         };
@@ -294,7 +301,7 @@ fn class(connection: &Connection) -> Option<Class> {
 /// Raises the connection's limits for its class, and sends the greeting.
 async fn greet(connection: &Connection, class: Class) -> Result<(), ConnectionError> {
     let limits = ClassLimits::of(class);
-    let streams = u32::try_from(limits.calls_max * SERVED_PER_CALL).unwrap_or(u32::MAX);
+    let streams = u32::try_from(limits.calls_max * SERVER_CONCURRENCY_FACTOR).unwrap_or(u32::MAX);
     connection.set_max_concurrent_bi_streams(VarInt::from_u32(streams));
     connection.set_receive_window(VarInt::from_u32(limits.receive_window_bytes));
     connection.set_send_window(u64::from(limits.send_window_bytes));
@@ -308,8 +315,8 @@ async fn greet(connection: &Connection, class: Class) -> Result<(), ConnectionEr
 
 /// The resource limits of one peer and class, across all its connections.
 struct PeerLimiter {
-    requests: Semaphore,
-    bytes: Budget,
+    request_permits: Semaphore,
+    byte_budget: Budget,
     /// Oldest first.
     connections: Mutex<VecDeque<Connection>>,
 }
@@ -325,8 +332,8 @@ struct AdmittedRequest<'g> {
 impl PeerLimiter {
     fn new(limits: ClassLimits) -> Self {
         Self {
-            requests: Semaphore::new(limits.calls_max * SERVED_PER_CALL),
-            bytes: Budget::new(limits.bytes_max),
+            request_permits: Semaphore::new(limits.calls_max * SERVER_CONCURRENCY_FACTOR),
+            byte_budget: Budget::new(limits.bytes_max),
             connections: Mutex::default(),
         }
     }
@@ -349,11 +356,14 @@ impl PeerLimiter {
 
     /// Reads a request if the peer's limits allow it.
     async fn admit(&self, stream: &mut RecvStream, limits: ClassLimits) -> Result<AdmittedRequest<'_>, Code> {
-        let permit = self.requests.try_acquire().map_err(|_| Code::Busy)?;
-        let head = timeout(REQUEST_HEAD_MAX, read_request_head(stream, limits.request_bytes_max));
+        let permit = self.request_permits.try_acquire().map_err(|_| Code::Busy)?;
+        let head = timeout(
+            REQUEST_HEAD_TIMEOUT,
+            read_request_head(stream, limits.request_bytes_max),
+        );
         let head = head.await.map_err(|_| Code::Incomplete)?.map_err(reset_code)?;
-        let deadline = Instant::now() + head.timeout.min(HANDLE_MAX);
-        let read = timeout_at(deadline, read_bytes(stream, head.len, &self.bytes));
+        let deadline = Instant::now() + head.timeout.min(HANDLER_TIMEOUT);
+        let read = timeout_at(deadline, read_bytes(stream, head.len, &self.byte_budget));
         let (request, bytes) = read.await.map_err(|_| Code::Incomplete)?.map_err(reset_code)?;
         Ok(AdmittedRequest {
             request,
@@ -375,7 +385,7 @@ fn reset_code(error: FrameError) -> Code {
 /// The reply stream. If it is dropped before the reply is written, for example after a handler panic, it notifies the caller.
 struct ReplyStream {
     send: SendStream,
-    done: bool,
+    is_finished: bool,
 }
 
 impl ReplyStream {
@@ -383,19 +393,19 @@ impl ReplyStream {
     async fn write(&mut self, reply: Bytes) {
         let mut frame = [reply_head(reply.len()), reply];
         let _ = self.send.write_all_chunks(&mut frame).await;
-        self.done = true;
+        self.is_finished = true;
         let _ = self.send.finish();
     }
 
     fn reset_stream(&mut self, code: Code) {
-        self.done = true;
+        self.is_finished = true;
         let _ = self.send.reset(code.number());
     }
 }
 
 impl Drop for ReplyStream {
     fn drop(&mut self) {
-        if !self.done {
+        if !self.is_finished {
             self.reset_stream(Code::Failed);
         }
     }

@@ -20,8 +20,8 @@ use rustls::server::NoServerSessionStorage;
 use super::QuicError;
 use super::frame::{CLASSES, protocol};
 use super::limits::{
-    ATTEMPT_BYTES_MAX, ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, ClassLimits, DATAGRAM_BYTES_MAX, FIRST_RTT,
-    HANDSHAKE_BYTES_MAX, HANDSHAKES_MAX, KEEP_ALIVE, SOCKET_BUFFER_BYTES, STREAM_WINDOW_BYTES, STREAMS_AT_FIRST,
+    ATTEMPT_BYTES_MAX, ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, ClassLimits, DATAGRAM_BYTES_MAX, HANDSHAKE_BYTES_MAX,
+    HANDSHAKES_MAX, INITIAL_RTT, INITIAL_STREAMS_MAX, KEEP_ALIVE_INTERVAL, SOCKET_BUFFER_BYTES, STREAM_WINDOW_BYTES,
 };
 use crate::transport::Class;
 
@@ -72,14 +72,14 @@ impl ConnectionIdGenerator for RandomIds {
 }
 
 /// The server configuration. Windows and stream limits are raised once the connection's class is known.
-pub(super) fn server(mut tls: rustls::ServerConfig, idle: Duration) -> Result<quinn::ServerConfig, QuicError> {
+pub(super) fn server(mut tls: rustls::ServerConfig, idle_timeout: Duration) -> Result<quinn::ServerConfig, QuicError> {
     tls.alpn_protocols = CLASSES.map(|class| protocol(class).to_vec()).to_vec();
     tls.session_storage = Arc::new(NoServerSessionStorage {});
     tls.send_tls13_tickets = 0;
     tls.max_early_data_size = 0;
     let tls = QuicServerConfig::try_from(tls).map_err(|e| QuicError::Tls(e.to_string()))?;
-    let mut transport = transport(ClassLimits::of(Class::Vote), idle);
-    transport.max_concurrent_bidi_streams(VarInt::from_u32(STREAMS_AT_FIRST));
+    let mut transport = transport(ClassLimits::of(Class::Vote), idle_timeout);
+    transport.max_concurrent_bidi_streams(VarInt::from_u32(INITIAL_STREAMS_MAX));
     transport.max_concurrent_uni_streams(VarInt::from_u32(0));
     let mut config = quinn::ServerConfig::with_crypto(Arc::new(tls));
     config.transport_config(Arc::new(transport));
@@ -93,13 +93,13 @@ pub(super) fn server(mut tls: rustls::ServerConfig, idle: Duration) -> Result<qu
 pub(super) fn client(
     mut tls: rustls::ClientConfig,
     class: Class,
-    idle: Duration,
+    idle_timeout: Duration,
 ) -> Result<quinn::ClientConfig, QuicError> {
     tls.alpn_protocols = vec![protocol(class).to_vec()];
     tls.resumption = Resumption::disabled();
     tls.enable_early_data = false;
     let tls = QuicClientConfig::try_from(tls).map_err(|e| QuicError::Tls(e.to_string()))?;
-    let mut transport = transport(ClassLimits::of(class), idle);
+    let mut transport = transport(ClassLimits::of(class), idle_timeout);
     transport.max_concurrent_bidi_streams(VarInt::from_u32(0));
     transport.max_concurrent_uni_streams(VarInt::from_u32(1));
     let mut config = quinn::ClientConfig::new(Arc::new(tls));
@@ -108,15 +108,15 @@ pub(super) fn client(
 }
 
 /// Congestion control and segmentation offload keep quinn's defaults.
-fn transport(limits: ClassLimits, idle: Duration) -> TransportConfig {
+fn transport(limits: ClassLimits, idle_timeout: Duration) -> TransportConfig {
     let mut config = TransportConfig::default();
     config.receive_window(VarInt::from_u32(limits.receive_window_bytes));
     config.send_window(u64::from(limits.send_window_bytes));
     config.stream_receive_window(VarInt::from_u32(STREAM_WINDOW_BYTES));
-    let idle_ms = u32::try_from(idle.as_millis()).unwrap_or(u32::MAX);
+    let idle_ms = u32::try_from(idle_timeout.as_millis()).unwrap_or(u32::MAX);
     config.max_idle_timeout(Some(VarInt::from_u32(idle_ms).into()));
-    config.keep_alive_interval(Some(KEEP_ALIVE));
-    config.initial_rtt(FIRST_RTT);
+    config.keep_alive_interval(Some(KEEP_ALIVE_INTERVAL));
+    config.initial_rtt(INITIAL_RTT);
     config.crypto_buffer_size(HANDSHAKE_BYTES_MAX);
     config.datagram_receive_buffer_size(None);
     let mut discovery = MtuDiscoveryConfig::default();

@@ -31,7 +31,7 @@ use mail_model::GroupId;
 use openraft::raft::AppendEntriesRequest;
 use openraft::type_config::TypeConfigExt;
 
-use crate::limits::{COMMIT_NEWS_LOOK_MS, COMMIT_NEWS_LOOKS};
+use crate::limits::{COMMIT_NOTIFY_CHECK_INTERVAL_MS, COMMIT_NOTIFY_CHECKS};
 use crate::types::{GroupTypes, LogId, Vote};
 
 /// The followers of one leader. Clones share the set.
@@ -42,16 +42,16 @@ impl Followers {
     /// Registers a follower until the result is dropped. The result holds the last index that the follower acknowledged.
     pub(crate) fn register(&self) -> Arc<AtomicU64> {
         let acked = Arc::new(AtomicU64::new(0));
-        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        all.retain(|acked| acked.strong_count() > 0);
-        all.push(Arc::downgrade(&acked));
+        let mut followers = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        followers.retain(|acked| acked.strong_count() > 0);
+        followers.push(Arc::downgrade(&acked));
         acked
     }
 
     fn all_acknowledged(&self, index: u64) -> bool {
-        let all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let has_it = |has: Arc<AtomicU64>| has.load(Ordering::Relaxed) >= index;
-        all.iter().filter_map(Weak::upgrade).all(has_it)
+        let followers = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let has_entry = |acked: Arc<AtomicU64>| acked.load(Ordering::Relaxed) >= index;
+        followers.iter().filter_map(Weak::upgrade).all(has_entry)
     }
 }
 
@@ -64,12 +64,12 @@ pub(crate) fn coalesce_commits<C: GroupTypes>(
     if group == GroupId::SYSTEM {
         return requests;
     }
-    let check_interval = Duration::from_millis(COMMIT_NEWS_LOOK_MS);
+    let check_interval = Duration::from_millis(COMMIT_NOTIFY_CHECK_INTERVAL_MS);
     let coalesced = stream::unfold(
         (requests.fuse(), followers),
         move |(mut requests, followers)| async move {
             let mut request = requests.next().await?;
-            for _ in 0..COMMIT_NEWS_LOOKS {
+            for _ in 0..COMMIT_NOTIFY_CHECKS {
                 if !request.entries.is_empty() {
                     break;
                 }
@@ -91,12 +91,12 @@ pub(crate) fn coalesce_commits<C: GroupTypes>(
 #[derive(Default)]
 pub(crate) struct CommitTracker {
     leader: Option<Vote>,
-    known: Option<LogId>,
-    forwarded: Option<LogId>,
+    known_commit: Option<LogId>,
+    forwarded_commit: Option<LogId>,
     /// openraft was notified recently, and gets the latest commit index when the pause ends.
     is_pausing: bool,
     /// The highest index that a local caller has waited for.
-    wanted: u64,
+    awaited_index: u64,
 }
 
 impl CommitTracker {
@@ -108,7 +108,7 @@ impl CommitTracker {
             return false;
         }
         let starts_pause = self.record_commit(request.vote, request.leader_commit);
-        request.leader_commit = self.forwarded;
+        request.leader_commit = self.forwarded_commit;
         starts_pause
     }
 
@@ -117,15 +117,15 @@ impl CommitTracker {
         if self.is_outdated(leader) {
             return (None, false);
         }
-        let before = self.forwarded;
+        let previous = self.forwarded_commit;
         let starts_pause = self.record_commit(leader, Some(committed));
-        let update = self.forwarded.filter(|forwarded| Some(*forwarded) > before);
+        let update = self.forwarded_commit.filter(|forwarded| Some(*forwarded) > previous);
         (update.map(|forwarded| (leader, forwarded)), starts_pause)
     }
 
     /// Records that a caller waits for `index`. Returns the commit index to pass to openraft now.
     pub(crate) fn record_waiter(&mut self, index: u64) -> Option<(Vote, LogId)> {
-        self.wanted = self.wanted.max(index);
+        self.awaited_index = self.awaited_index.max(index);
         self.take_pending()
     }
 
@@ -137,20 +137,20 @@ impl CommitTracker {
     }
 
     fn is_outdated(&self, leader: Vote) -> bool {
-        self.leader.is_some_and(|known| leader < known)
+        self.leader.is_some_and(|current_leader| leader < current_leader)
     }
 
     fn record_commit(&mut self, leader: Vote, committed: Option<LogId>) -> bool {
         self.leader = Some(leader);
-        self.known = self.known.max(committed);
-        let is_wanted = self.wanted > self.forwarded.map_or(0, |forwarded| forwarded.index);
-        let should_forward = !self.is_pausing || is_wanted;
+        self.known_commit = self.known_commit.max(committed);
+        let is_awaited = self.awaited_index > self.forwarded_commit.map_or(0, |forwarded| forwarded.index);
+        let should_forward = !self.is_pausing || is_awaited;
         should_forward && self.take_pending().is_some() && !std::mem::replace(&mut self.is_pausing, true)
     }
 
     fn take_pending(&mut self) -> Option<(Vote, LogId)> {
-        let (leader, known) = (self.leader?, self.known?);
-        (self.forwarded.replace(known) < Some(known)).then_some((leader, known))
+        let (leader, commit) = (self.leader?, self.known_commit?);
+        (self.forwarded_commit.replace(commit) < Some(commit)).then_some((leader, commit))
     }
 }
 
@@ -171,9 +171,9 @@ mod tests {
             term: 1,
             node_id: ReplicaId(1),
         };
-        let at = |index| LogId { leader_id, index };
+        let log_id_at = |index| LogId { leader_id, index };
         let entry = |index| Entry {
-            log_id: at(index),
+            log_id: log_id_at(index),
             payload: EntryPayload::Blank,
         };
         AppendEntriesRequest {
@@ -181,28 +181,28 @@ mod tests {
                 leader_id,
                 committed: true,
             },
-            prev_log_id: Some(at(9)),
+            prev_log_id: Some(log_id_at(9)),
             entries: (10..).take(entries).map(entry).collect(),
-            leader_commit: Some(at(committed)),
+            leader_commit: Some(log_id_at(committed)),
         }
     }
 
     /// The requests that pass the filter.
-    async fn sent(group: GroupId, requests: &[(usize, u64)]) -> Vec<(usize, u64)> {
+    async fn filtered_requests(group: GroupId, requests: &[(usize, u64)]) -> Vec<(usize, u64)> {
         let requests: Vec<_> = requests.iter().copied().map(request).collect();
         let sent = coalesce_commits::<TokioTypes>(group, Followers::default(), stream::iter(requests).boxed());
-        let told = |request: AppendEntriesRequest<TokioTypes>| {
+        let summarize = |request: AppendEntriesRequest<TokioTypes>| {
             let committed = request.leader_commit.expect("each says it");
             (request.entries.len(), committed.index)
         };
-        sent.map(told).collect().await
+        sent.map(summarize).collect().await
     }
 
     #[tokio::test(start_paused = true)]
     async fn commit_index_is_sent_with_the_next_entry_or_alone_if_none_follows() {
         let requests = [(2, 5), (0, 6), (0, 7), (1, 7), (0, 8)];
-        assert_eq!(sent(GROUP, &requests).await, [(2, 5), (1, 7), (0, 8)]);
-        assert_eq!(sent(GroupId::SYSTEM, &requests).await, requests);
+        assert_eq!(filtered_requests(GROUP, &requests).await, [(2, 5), (1, 7), (0, 8)]);
+        assert_eq!(filtered_requests(GroupId::SYSTEM, &requests).await, requests);
     }
 
     #[tokio::test(start_paused = true)]
@@ -210,14 +210,14 @@ mod tests {
         let followers = Followers::default();
         let (one, other) = (followers.register(), followers.register());
         one.store(6, Ordering::Relaxed);
-        for (has, looks) in [(5, 1), (6, COMMIT_NEWS_LOOKS)] {
-            other.store(has, Ordering::Relaxed);
+        for (acked_index, expected_checks) in [(5, 1), (6, COMMIT_NOTIFY_CHECKS)] {
+            other.store(acked_index, Ordering::Relaxed);
             let requests = stream::iter([request((0, 6))]).chain(stream::pending());
             let mut sent = coalesce_commits::<TokioTypes>(GROUP, followers.clone(), requests.boxed());
-            let began = Instant::now();
+            let started_at = Instant::now();
             assert!(sent.next().await.is_some_and(|request| request.entries.is_empty()));
-            let looked = began.elapsed().as_millis() / u128::from(COMMIT_NEWS_LOOK_MS);
-            assert_eq!(looked, u128::from(looks), "{has}");
+            let actual_checks = started_at.elapsed().as_millis() / u128::from(COMMIT_NOTIFY_CHECK_INTERVAL_MS);
+            assert_eq!(actual_checks, u128::from(expected_checks), "{acked_index}");
         }
         drop(other);
         assert!(followers.all_acknowledged(6) && !followers.all_acknowledged(7));
@@ -232,7 +232,7 @@ mod tests {
         committed: true,
     };
 
-    fn at(index: u64) -> LogId {
+    fn log_id(index: u64) -> LogId {
         LogId {
             leader_id: LEADER,
             index,
@@ -242,51 +242,57 @@ mod tests {
     /// The commit index that openraft gets for a request with the commit index `committed`, and whether a pause starts.
     fn forwarded(tracker: &mut CommitTracker, committed: u64) -> (u64, bool) {
         let mut request = request((1, committed));
-        let begins = tracker.on_request(&mut request);
-        (request.leader_commit.map_or(0, |committed| committed.index), begins)
+        let starts_pause = tracker.on_request(&mut request);
+        (
+            request.leader_commit.map_or(0, |committed| committed.index),
+            starts_pause,
+        )
     }
 
     #[test]
     fn follower_batches_commits_that_arrive_during_a_pause() {
-        let mut heard = CommitTracker::default();
+        let mut tracker = CommitTracker::default();
         assert_eq!(
-            [5, 6].map(|committed| forwarded(&mut heard, committed)),
+            [5, 6].map(|committed| forwarded(&mut tracker, committed)),
             [(5, true), (5, false)]
         );
-        assert_eq!(heard.on_reply(VOTE, at(7)), (None, false));
-        assert_eq!(heard.after_pause(), Some((VOTE, at(7))));
-        assert_eq!(forwarded(&mut heard, 8), (7, false), "it pauses again");
-        assert_eq!(heard.after_pause(), Some((VOTE, at(8))));
-        assert_eq!(heard.after_pause(), None);
-        assert_eq!(heard.on_reply(VOTE, at(9)), (Some((VOTE, at(9))), true));
+        assert_eq!(tracker.on_reply(VOTE, log_id(7)), (None, false));
+        assert_eq!(tracker.after_pause(), Some((VOTE, log_id(7))));
+        assert_eq!(forwarded(&mut tracker, 8), (7, false), "it pauses again");
+        assert_eq!(tracker.after_pause(), Some((VOTE, log_id(8))));
+        assert_eq!(tracker.after_pause(), None);
+        assert_eq!(tracker.on_reply(VOTE, log_id(9)), (Some((VOTE, log_id(9))), true));
     }
 
     #[test]
     fn awaited_entry_is_applied_immediately() {
-        let mut heard = CommitTracker::default();
-        forwarded(&mut heard, 5);
-        assert_eq!(heard.record_waiter(7), None, "nothing is known of it");
-        assert_eq!([6, 7, 8].map(|committed| forwarded(&mut heard, committed).0), [6, 7, 7]);
-        assert_eq!(heard.record_waiter(8), Some((VOTE, at(8))));
-        assert_eq!(heard.record_waiter(8), None, "that was told");
+        let mut tracker = CommitTracker::default();
+        forwarded(&mut tracker, 5);
+        assert_eq!(tracker.record_waiter(7), None, "nothing is known of it");
+        assert_eq!(
+            [6, 7, 8].map(|committed| forwarded(&mut tracker, committed).0),
+            [6, 7, 7]
+        );
+        assert_eq!(tracker.record_waiter(8), Some((VOTE, log_id(8))));
+        assert_eq!(tracker.record_waiter(8), None, "that was told");
     }
 
     #[test]
     fn commit_index_is_never_forwarded_under_an_earlier_leaders_vote() {
-        let mut heard = CommitTracker::default();
-        forwarded(&mut heard, 5);
-        let later = LeaderId { term: 2, ..LEADER };
+        let mut tracker = CommitTracker::default();
+        forwarded(&mut tracker, 5);
+        let later_leader = LeaderId { term: 2, ..LEADER };
         let committed = LogId {
-            leader_id: later,
+            leader_id: later_leader,
             index: 9,
         };
         let mut request = request((1, 9));
-        request.vote.leader_id = later;
+        request.vote.leader_id = later_leader;
         request.leader_commit = Some(committed);
-        heard.after_pause();
-        heard.on_request(&mut request);
+        tracker.after_pause();
+        tracker.on_request(&mut request);
         assert_eq!(request.leader_commit, Some(committed));
-        assert_eq!(forwarded(&mut heard, 6), (6, false), "as it was said");
-        assert_eq!(heard.on_reply(VOTE, at(7)), (None, false));
+        assert_eq!(forwarded(&mut tracker, 6), (6, false), "as it was said");
+        assert_eq!(tracker.on_reply(VOTE, log_id(7)), (None, false));
     }
 }

@@ -30,7 +30,7 @@ use crate::types::{Entry, LeaderId, LogId, TokioTypes, Vote};
 pub(crate) struct NoopMachine;
 
 impl StateMachine for NoopMachine {
-    fn grows(&self, _: &[u8]) -> bool {
+    fn increases_disk_usage(&self, _: &[u8]) -> bool {
         true
     }
 
@@ -126,10 +126,10 @@ impl RaftLogStorage<TokioTypes> for FromZero {
         I: IntoIterator<Item = Entry> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
-        let given: Vec<_> = entries.into_iter().collect();
-        let mut all = self.padding(&given).await?;
-        all.extend(given);
-        self.0.append(all, callback).await
+        let new_entries: Vec<_> = entries.into_iter().collect();
+        let mut padded_entries = self.padding(&new_entries).await?;
+        padded_entries.extend(new_entries);
+        self.0.append(padded_entries, callback).await
     }
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> Result<(), io::Error> {
@@ -142,7 +142,9 @@ impl RaftLogStorage<TokioTypes> for FromZero {
 }
 
 fn stores(shelf: &Shelf) -> (FromZero, Machine) {
-    let store = shelf.create_replica(ReplicaId(1), GroupId(1)).expect("the replica is created");
+    let store = shelf
+        .create_replica(ReplicaId(1), GroupId(1))
+        .expect("the replica is created");
     let feeds = Arc::new(FeedHub::default());
     let machine = Machine::open(store.clone(), Arc::new(NoopMachine), feeds).expect("the state machine opens");
     let log = LogStore::new(store, Arc::new(NoPeers), Arc::new(AtomicU64::new(0)));
@@ -174,8 +176,8 @@ const IDENTITY: ShelfIdentity = ShelfIdentity {
 
 fn shelf_in(root: &Path, pool: &SharedPool) -> Shelf {
     let (dir, state_dir) = (root.join("shelf"), root.join("state"));
-    for made in [&dir, &state_dir] {
-        std::fs::create_dir(made).expect("the directory is created");
+    for path in [&dir, &state_dir] {
+        std::fs::create_dir(path).expect("the directory is created");
     }
     shelf::init("r", &dir, &IDENTITY, pool).expect("the shelf is initialized");
     let config = ShelfConfig {

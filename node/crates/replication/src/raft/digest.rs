@@ -12,7 +12,7 @@ use std::ops::ControlFlow;
 use mail_model::{Level, LogIndex};
 use shelf::{KeyRange, Shelf, ShelfError, StateView};
 
-use crate::limits::{DIGEST_PAGE_BYTES, DIGESTS_KEPT};
+use crate::limits::{CACHED_DIGESTS_MAX, DIGEST_PAGE_BYTES};
 use crate::watched::Watched;
 
 /// The hash of a state. Digests of different levels are not comparable, because a level may change the algorithm.
@@ -41,14 +41,14 @@ impl Digest {
     /// closed or fails.
     fn compute(view: &StateView, level: Level, shelf: &Shelf) -> Result<Self, ShelfError> {
         let mut hasher = blake3::Hasher::new();
-        let (mut page, mut outcome) = (0, Ok(()));
+        let (mut page_bytes, mut outcome) = (0, Ok(()));
         view.scan(&KeyRange::all(), &mut |key, value| {
             for part in [key, value] {
                 hasher.update(&(part.len() as u64).to_le_bytes()).update(part);
             }
-            page += key.len() + value.len();
-            if page >= DIGEST_PAGE_BYTES {
-                page = 0;
+            page_bytes += key.len() + value.len();
+            if page_bytes >= DIGEST_PAGE_BYTES {
+                page_bytes = 0;
                 outcome = shelf.yield_to_foreground();
             }
             match outcome {
@@ -80,7 +80,7 @@ impl Digests {
     pub(crate) fn begin(&self, index: LogIndex) {
         self.0.modify(|cached| {
             cached.push_back((index, DigestStatus::InProgress));
-            cached.drain(..cached.len().saturating_sub(DIGESTS_KEPT));
+            cached.drain(..cached.len().saturating_sub(CACHED_DIGESTS_MAX));
             true
         });
     }
@@ -99,24 +99,27 @@ impl Digests {
             }
         };
         self.0.modify(|cached| {
-            let found = cached.iter_mut().find(|(at, _)| *at == index);
-            found.map(|(_, status)| *status = new_status).is_some()
+            let cache_entry = cached.iter_mut().find(|(entry_index, _)| *entry_index == index);
+            cache_entry.map(|(_, status)| *status = new_status).is_some()
         });
     }
 
     /// The status of the digest at `index`, or `None` if it is not cached.
     pub(crate) fn status_at(&self, index: LogIndex) -> Option<DigestStatus> {
         let cached = self.0.borrow();
-        cached.iter().find(|(at, _)| *at == index).map(|(_, status)| *status)
+        cached
+            .iter()
+            .find(|(entry_index, _)| *entry_index == index)
+            .map(|(_, status)| *status)
     }
 
     /// Waits until the digest at `index` is computed, or never will be.
     pub(crate) async fn wait_for(&self, index: LogIndex) {
         let is_finished = |cached: &VecDeque<(LogIndex, DigestStatus)>| {
-            let mut later = cached.iter().filter(|(at, _)| *at >= index);
-            later
+            let mut candidates = cached.iter().filter(|(entry_index, _)| *entry_index >= index);
+            candidates
                 .next()
-                .is_some_and(|(at, status)| *at > index || *status != DigestStatus::InProgress)
+                .is_some_and(|(entry_index, status)| *entry_index > index || *status != DigestStatus::InProgress)
         };
         self.0.wait_for(is_finished).await;
     }

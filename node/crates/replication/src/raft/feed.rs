@@ -55,11 +55,11 @@ impl FeedHub {
     /// Removes all subscribers and returns them with their topics.
     pub(crate) fn take_subscribers(&self) -> Vec<(u64, Sender<FeedEvent>)> {
         let topics = std::mem::take(&mut self.lock().topics);
-        let of_topic = |(topic, subscribers): (u64, Vec<Sender<FeedEvent>>)| {
+        let with_topic = |(topic, subscribers): (u64, Vec<Sender<FeedEvent>>)| {
             let senders = subscribers.into_iter().filter(|sender| !sender.is_closed());
             senders.map(move |sender| (topic, sender))
         };
-        topics.into_iter().flat_map(of_topic).collect()
+        topics.into_iter().flat_map(with_topic).collect()
     }
 
     pub(crate) fn deliver(&self, events: Vec<StateEvent>) {
@@ -94,13 +94,13 @@ impl FeedHub {
 
 /// Queues an event. Returns whether the subscriber is still open.
 fn send_event(subscriber: &Sender<FeedEvent>, event: &FeedEvent) -> bool {
-    let sent = match subscriber.capacity() {
+    let send_result = match subscriber.capacity() {
         // The last queued event is already `Lagged`.
         0 => return !subscriber.is_closed(),
         1 => subscriber.try_send(FeedEvent::Lagged),
         _ => subscriber.try_send(event.clone()),
     };
-    !matches!(sent, Err(TrySendError::Closed(_)))
+    !matches!(send_result, Err(TrySendError::Closed(_)))
 }
 
 #[cfg(test)]
@@ -143,13 +143,16 @@ mod tests {
     #[test]
     fn slow_subscriber_gets_lagged_even_without_further_events() {
         let hub = FeedHub::default();
-        let mut slow = subscribe(&hub, 1);
+        let mut slow_feed = subscribe(&hub, 1);
         let count = u64::try_from(FEED_EVENTS_MAX).expect("fits") + 3;
         hub.deliver((1..=count).map(|index| event(index, 1)).collect());
-        let seen: Vec<_> = std::iter::from_fn(|| slow.try_next()).collect();
-        assert_eq!((seen.len(), seen.last()), (FEED_EVENTS_MAX, Some(&FeedEvent::Lagged)));
+        let received: Vec<_> = std::iter::from_fn(|| slow_feed.try_next()).collect();
+        assert_eq!(
+            (received.len(), received.last()),
+            (FEED_EVENTS_MAX, Some(&FeedEvent::Lagged))
+        );
         hub.deliver(vec![event(count + 1, 1)]);
-        assert!(matches!(slow.try_next(), Some(FeedEvent::Event { token, .. }) if token == Token(count + 1)));
+        assert!(matches!(slow_feed.try_next(), Some(FeedEvent::Event { token, .. }) if token == Token(count + 1)));
     }
 
     #[test]
@@ -166,14 +169,14 @@ mod tests {
     #[test]
     fn close_returns_open_subscribers_and_rejects_new_ones() {
         let hub = FeedHub::default();
-        let mut waits = subscribe(&hub, 7);
+        let mut open_feed = subscribe(&hub, 7);
         drop(subscribe(&hub, 8));
-        let handed_on = hub.close();
-        let [(7, sender)] = &handed_on[..] else {
-            panic!("{} are handed on", handed_on.len());
+        let subscribers = hub.close();
+        let [(7, sender)] = &subscribers[..] else {
+            panic!("{} are handed on", subscribers.len());
         };
         sender.try_send(FeedEvent::Lagged).expect("there is room");
-        assert_eq!(waits.try_next(), Some(FeedEvent::Lagged));
+        assert_eq!(open_feed.try_next(), Some(FeedEvent::Lagged));
         assert!(hub.subscribe(7, Feed::new().0).is_err());
     }
 }

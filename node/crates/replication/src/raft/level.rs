@@ -16,22 +16,22 @@ const LEVEL: &[u8] = &[0xFF, 0x03];
 
 /// The level of a state.
 pub(crate) fn level_of(view: &StateView) -> Result<LevelMark, StateRowError> {
-    read(view.get(LEVEL)?)
+    decode_level(view.get(LEVEL)?)
 }
 
-fn read(row: Option<Bytes>) -> Result<LevelMark, StateRowError> {
+fn decode_level(row: Option<Bytes>) -> Result<LevelMark, StateRowError> {
     let mark = row.map(|row| decode_record::<LevelMark>("level", &row)).transpose()?;
     Ok(mark.map(|(mark, _)| mark).unwrap_or_default())
 }
 
 /// Applies an entry that raises the group's level, and returns the resulting level. Idempotent.
 pub(crate) fn apply_level_entry(txn: &mut StateTxn<'_>, payload: &Bytes) -> Result<Level, StateRowError> {
-    let (wanted, _) = decode_record::<LevelMark>("level", payload)?;
-    let current = read(txn.get(LEVEL)?)?;
-    if wanted.level > current.level {
-        txn.put(LEVEL, encode_record(&wanted, &[]));
+    let (requested, _) = decode_record::<LevelMark>("level", payload)?;
+    let current = decode_level(txn.get(LEVEL)?)?;
+    if requested.level > current.level {
+        txn.put(LEVEL, encode_record(&requested, &[]));
     }
-    Ok(wanted.level.max(current.level))
+    Ok(requested.level.max(current.level))
 }
 
 /// The highest level that any of `entries` activates.

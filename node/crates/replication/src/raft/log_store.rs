@@ -57,7 +57,7 @@ impl SyncedLogId {
 #[derive(Clone)]
 pub(crate) struct LogStore {
     store: ReplicaStore,
-    source: Arc<dyn BlobSource>,
+    blob_source: Arc<dyn BlobSource>,
     /// Bytes appended. The purging task resets it.
     appended_bytes: Arc<AtomicU64>,
     synced: SyncedLogId,
@@ -71,7 +71,7 @@ impl LogStore {
     pub(crate) fn new(store: ReplicaStore, source: Arc<dyn BlobSource>, appended_bytes: Arc<AtomicU64>) -> Self {
         Self {
             store,
-            source,
+            blob_source: source,
             appended_bytes,
             synced: SyncedLogId::default(),
             reader_leader: None,
@@ -107,7 +107,7 @@ impl LogStore {
     }
 
     /// The entries of `range` that the log has, without blobs.
-    async fn read_stripped(&self, range: Range<u64>) -> Result<Vec<Entry>, io::Error> {
+    async fn read_without_blobs(&self, range: Range<u64>) -> Result<Vec<Entry>, io::Error> {
         let mut entries = Vec::new();
         let mut from = range.start;
         while from < range.end {
@@ -130,9 +130,17 @@ impl LogStore {
         }
     }
 
-    async fn read_disk(&self, range: Range<LogIndex>, bytes: usize, blobs: bool) -> Result<Vec<LogEntry>, io::Error> {
+    async fn read_disk(
+        &self,
+        range: Range<LogIndex>,
+        bytes: usize,
+        with_blobs: bool,
+    ) -> Result<Vec<LogEntry>, io::Error> {
         let store = self.store.clone();
-        let read = self.store.shelf().run_io(move || store.read_log(range, bytes, blobs));
+        let read = self
+            .store
+            .shelf()
+            .run_io(move || store.read_log(range, bytes, with_blobs));
         read.await.map_err(io_error)
     }
 
@@ -161,8 +169,8 @@ impl LogStore {
     }
 
     /// Returns the local blob if it is intact, or else another replica's copy.
-    async fn checked_blob(&self, index: LogIndex, read: Option<Bytes>) -> Result<Bytes, io::Error> {
-        match pieces::intact_record(self.shelf().label(), Ok(read)).map_err(io_error)? {
+    async fn checked_blob(&self, index: LogIndex, local_record: Option<Bytes>) -> Result<Bytes, io::Error> {
+        match pieces::intact_record(self.shelf().label(), Ok(local_record)).map_err(io_error)? {
             Some(record) => Ok(record),
             None => self.fetch_and_repair(index).await,
         }
@@ -173,7 +181,7 @@ impl LogStore {
     pub(crate) async fn fetch_and_repair(&self, index: LogIndex) -> Result<Bytes, io::Error> {
         let (group, replica) = (self.store.group(), self.store.id());
         tracing::warn!(%group, %replica, %index, "blob is missing or damaged here, asking another replica");
-        let fetched = self.source.fetch(index).await;
+        let fetched = self.blob_source.fetch(index).await;
         let store = self.store.clone();
         let Some(record) = fetched.filter(|record| piece::verify(record).is_ok()) else {
             // An entry that is not yet applied may still have to reach a majority, so it cannot be declared lost.
@@ -219,10 +227,10 @@ fn half_open(range: &impl RangeBounds<u64>) -> Range<u64> {
 }
 
 /// A callback that only logs errors. The shelf stops itself when a write fails, so no caller has to wait.
-fn log_on_error(what: &'static str) -> Completion {
+fn log_on_error(operation: &'static str) -> Completion {
     Box::new(move |outcome| {
         if let Err(error) = outcome {
-            tracing::error!(%error, what, "log operation failed");
+            tracing::error!(%error, operation, "log operation failed");
         }
     })
 }
@@ -232,7 +240,7 @@ impl<C: GroupTypes> RaftLogReader<C> for LogStore {
         &mut self,
         range: RB,
     ) -> Result<Vec<Entry>, io::Error> {
-        self.read_stripped(half_open(&range)).await
+        self.read_without_blobs(half_open(&range)).await
     }
 
     /// Reads in pages, because the backlog after a restart may be large.
@@ -266,12 +274,12 @@ impl<C: GroupTypes> RaftLogReader<C> for LogStore {
     }
 
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> Result<Vec<Entry>, io::Error> {
-        let read = self.read_page_with_blobs(start..end).await;
-        if !read.as_ref().is_ok_and(|entries| !entries.is_empty()) && self.reader_leader != self.voted_for() {
+        let read_result = self.read_page_with_blobs(start..end).await;
+        if !read_result.as_ref().is_ok_and(|entries| !entries.is_empty()) && self.reader_leader != self.voted_for() {
             // openraft treats this as a heartbeat, sees that the leader has changed, and ends the stream.
             return Ok(Vec::new());
         }
-        let entries = read?;
+        let entries = read_result?;
         if entries.is_empty() && start < end {
             // The entries were purged. After an empty result the leader would retry forever.
             let text = format!(
@@ -346,7 +354,7 @@ impl<C: GroupTypes> RaftLogStorage<C> for LogStore {
         let synced = self.synced();
         let done: Completion = Box::new(move |outcome| {
             if outcome.is_ok() {
-                synced.update(|before| last.or(before));
+                synced.update(|previous| last.or(previous));
             }
             callback.io_completed(outcome.map_err(io_error));
         });
@@ -355,7 +363,7 @@ impl<C: GroupTypes> RaftLogStorage<C> for LogStore {
     }
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> Result<(), io::Error> {
-        self.synced.update(|before| before.min(last));
+        self.synced.update(|previous| previous.min(last));
         self.store
             .truncate_after(last.map(|last| LogIndex(last.index)), log_on_error("truncate"));
         Ok(())
@@ -391,8 +399,8 @@ mod tests {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
         let log = LogStore::new(store, Arc::new(UnusedBlobSource), Arc::default());
-        let read = log.checked_blob(LogIndex(1), Some(newer_format_record())).await;
-        let error = read.unwrap_err().downcast::<ShelfError>().unwrap();
+        let read_result = log.checked_blob(LogIndex(1), Some(newer_format_record())).await;
+        let error = read_result.unwrap_err().downcast::<ShelfError>().unwrap();
         assert_eq!(error.class(), ErrorClass::Newer, "{error}");
     }
 

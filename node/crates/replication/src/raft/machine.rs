@@ -53,7 +53,7 @@ pub(crate) enum GroupSnapshot {
 pub(crate) struct Machine {
     store: ReplicaStore,
     app: Arc<dyn StateMachine>,
-    applied: Arc<Watched<Token>>,
+    applied_index: Arc<Watched<Token>>,
     /// The group's level as applied; see [`Machine::level`].
     level: Arc<AtomicU32>,
     feeds: Arc<FeedHub>,
@@ -81,7 +81,7 @@ impl Machine {
             store,
             level: Arc::new(AtomicU32::new(level.0)),
             app,
-            applied: Arc::new(Watched::new(token)),
+            applied_index: Arc::new(Watched::new(token)),
             feeds,
             digests: Arc::default(),
             transfers: Arc::default(),
@@ -149,8 +149,8 @@ impl Machine {
     }
 
     /// Whether a command increases the group's disk usage (DESIGN D12).
-    pub(crate) fn grows(&self, payload: &[u8]) -> bool {
-        self.app.grows(payload)
+    pub(crate) fn increases_disk_usage(&self, payload: &[u8]) -> bool {
+        self.app.increases_disk_usage(payload)
     }
 
     /// The group's level at this replica's applied index.
@@ -162,7 +162,7 @@ impl Machine {
     /// The applied index.
     #[must_use]
     pub(crate) fn applied(&self) -> &Watched<Token> {
-        &self.applied
+        &self.applied_index
     }
 
     /// Applies the next entries and notifies their waiters directly. Otherwise openraft's tasks would be woken before the
@@ -309,14 +309,14 @@ impl Machine {
             CommandKind::App => match sessions::look_up(txn, &command.request)? {
                 SessionLookup::Done(outcome) => outcome,
                 SessionLookup::New(session) => {
-                    let at = AppliedAt {
+                    let applied_at = AppliedAt {
                         group: self.store.group(),
                         index: LogIndex(index),
                         log_time_ms,
                         blob_len: command.blob_len,
                         level: *level,
                     };
-                    return self.apply_app(txn, &at, session, command);
+                    return self.apply_app(txn, &applied_at, session, command);
                 }
             },
         };
@@ -330,18 +330,21 @@ impl Machine {
     fn apply_app(
         &self,
         txn: &mut StateTxn<'_>,
-        at: &AppliedAt,
+        applied_at: &AppliedAt,
         session: Session,
         command: &LogCommand,
     ) -> Result<RequestOutcome, StateRowError> {
-        let reply = Bytes::from(self.app.apply(txn, at, &command.payload)?);
+        let reply = Bytes::from(self.app.apply(txn, applied_at, &command.payload)?);
         session.store_reply(txn, &command.request, &reply)?;
-        Ok(RequestOutcome::Reply { index: at.index, reply })
+        Ok(RequestOutcome::Reply {
+            index: applied_at.index,
+            reply,
+        })
     }
 
     /// Publishes the new applied index and the events.
     fn publish(&self, last: LogIndex, events: Vec<StateEvent>) {
-        self.applied.replace(Token(last.0));
+        self.applied_index.replace(Token(last.0));
         self.feeds.deliver(events);
     }
 
@@ -359,8 +362,8 @@ impl Machine {
 
     /// Whether the applied state refers to the blob of an entry. Blocks on the disk.
     pub(crate) fn refers_to(&self, index: LogIndex) -> Result<bool, ShelfError> {
-        let live = self.app.live_blobs(&self.store.state_view()?, index, 1)?;
-        Ok(live.first() == Some(&index))
+        let live_indexes = self.app.live_blobs(&self.store.state_view()?, index, 1)?;
+        Ok(live_indexes.first() == Some(&index))
     }
 
     /// Reloads the level after a snapshot is installed.
@@ -439,8 +442,8 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
         // `ready_chunks` would allocate capacity for the largest batch every time.
         let mut stream = entries.fuse();
         while let Some(first) = stream.next().await {
-            let ready = iter::from_fn(|| stream.next().now_or_never().flatten());
-            let batch = iter::once(first).chain(ready).take(APPLY_ENTRIES_MAX);
+            let ready_entries = iter::from_fn(|| stream.next().now_or_never().flatten());
+            let batch = iter::once(first).chain(ready_entries).take(APPLY_ENTRIES_MAX);
             let (entries, responders): (Vec<_>, Vec<_>) = batch.collect::<io::Result<_>>()?;
             let machine = self.clone();
             let apply = move || machine.apply_and_notify(&entries, responders);
@@ -470,7 +473,7 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
         installed.await.map_err(io_error)?;
         self.read_level().await.map_err(io_error)?;
         self.has_snapshot.store(true, Ordering::Relaxed);
-        self.applied.replace(Token(last.index));
+        self.applied_index.replace(Token(last.index));
         self.feeds.notify_lagged();
         Ok(())
     }
@@ -480,8 +483,9 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
     async fn get_current_snapshot(&mut self) -> Result<Option<RaftSnapshot>, io::Error> {
         let machine = self.clone();
         let read = self.store.shelf().run_io(move || {
-            let has_one = machine.has_snapshot.load(Ordering::Relaxed) || machine.store.bounds()?.purged.is_some();
-            if has_one {
+            let snapshot_exists =
+                machine.has_snapshot.load(Ordering::Relaxed) || machine.store.bounds()?.purged.is_some();
+            if snapshot_exists {
                 machine.snapshot_now().map(Some)
             } else {
                 Ok(None)
@@ -496,10 +500,10 @@ impl<C: GroupTypes> RaftSnapshotBuilder<C> for Machine {
 
     async fn build_snapshot(&mut self) -> Result<RaftSnapshot, io::Error> {
         let machine = self.clone();
-        let built = self.store.shelf().run_io(move || machine.snapshot_now()).await;
-        let built = built.map_err(io_error)?;
+        let snapshot = self.store.shelf().run_io(move || machine.snapshot_now()).await;
+        let snapshot = snapshot.map_err(io_error)?;
         self.has_snapshot.store(true, Ordering::Relaxed);
-        Ok(built)
+        Ok(snapshot)
     }
 }
 
@@ -530,8 +534,8 @@ mod tests {
         let machine = || Machine::open(store.clone(), Arc::new(NoopMachine), Arc::default()).unwrap();
         let (stopped, next) = (machine(), machine());
         stopped.apply_entries(&[blank(0), blank(1)]).unwrap();
-        for wrong in [0, 1] {
-            let error = next.apply_entries(&[blank(wrong)]).unwrap_err();
+        for applied_index in [0, 1] {
+            let error = next.apply_entries(&[blank(applied_index)]).unwrap_err();
             assert_eq!(error.class(), ErrorClass::Refused, "{error}");
         }
         next.apply_entries(&[blank(2)]).unwrap();
@@ -564,9 +568,9 @@ mod tests {
             counter: 0,
             acked_below: 0,
         };
-        for (index, stamped, log_time) in [(1, 7, 7), (2, 5, 7), (3, 9, 9)] {
+        for (index, stamped_ms, log_time) in [(1, 7, 7), (2, 5, 7), (3, 9, 9)] {
             let command = LogCommand {
-                log_time_ms: stamped,
+                log_time_ms: stamped_ms,
                 ..LogCommand::without_payload(CommandKind::OpenSession, request)
             };
             let entry = Entry {
@@ -580,7 +584,7 @@ mod tests {
 
     #[test]
     fn only_the_system_group_keeps_its_applied_state_through_a_power_cut() {
-        for (group, kept) in [(GroupId::SYSTEM, 1), (GroupId(1), 0)] {
+        for (group, surviving_index) in [(GroupId::SYSTEM, 1), (GroupId(1), 0)] {
             let disk = MemDisk::new("mem");
             let shelf = || Shelf::simulated(disk.open()).unwrap();
             let open = |store| Machine::open(store, Arc::new(NoopMachine), Arc::default()).unwrap();
@@ -588,7 +592,7 @@ mod tests {
             machine.apply_and_notify::<TokioTypes>(&[blank(1)], vec![None]).unwrap();
             disk.crash(Crash::LoseUnsynced);
             let machine = open(shelf().replica(ReplicaId(1)).unwrap());
-            assert_eq!(*machine.applied().borrow(), Token(kept));
+            assert_eq!(*machine.applied().borrow(), Token(surviving_index));
         }
     }
 }

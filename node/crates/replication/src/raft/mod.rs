@@ -47,10 +47,10 @@ pub(crate) async fn durably(store: &ReplicaStore, change: impl FnOnce(Completion
     let (sender, receiver) = oneshot::channel();
     // The waiter may be gone. The write completes regardless.
     change(Box::new(move |outcome| drop(sender.send(outcome))));
-    let closed = |error| ShelfError::new(store.shelf().label(), ErrorClass::Closed, "write log", error);
+    let closed_error = |error| ShelfError::new(store.shelf().label(), ErrorClass::Closed, "write log", error);
     tokio::select! {
         biased;
-        outcome = receiver => outcome.unwrap_or_else(|error| Err(closed(error))),
+        outcome = receiver => outcome.unwrap_or_else(|error| Err(closed_error(error))),
         // A batch that hangs on the disk never calls back.
         error = store.shelf().failed() => Err(error),
     }
@@ -68,11 +68,11 @@ mod tests {
     fn wait_for_a_hung_write_ends_when_the_shelf_fails() {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
-        let mut hanging = None;
-        let mut waiting = Box::pin(durably(&store, |done| hanging = Some(done)));
-        assert!(waiting.as_mut().now_or_never().is_none());
+        let mut held_completion = None;
+        let mut write_future = Box::pin(durably(&store, |done| held_completion = Some(done)));
+        assert!(write_future.as_mut().now_or_never().is_none());
         shelf.fail(ErrorClass::Stalled, "a sync has not returned");
-        let outcome = waiting.now_or_never().expect("it has ended");
+        let outcome = write_future.now_or_never().expect("it has ended");
         assert_eq!(outcome.unwrap_err().class(), ErrorClass::Stalled);
     }
 }

@@ -31,7 +31,7 @@ use crate::types::{GroupTypes, LogId, ReplicaPlace, Vote};
 /// Creates the [`Peer`] clients of one group.
 pub(crate) struct PeerFactory<C> {
     transport: Arc<dyn ReplicaTransport>,
-    seen: Arc<SeenTable>,
+    seen_table: Arc<SeenTable>,
     log: LogStore,
     followers: Followers,
     _types: PhantomData<C>,
@@ -42,7 +42,7 @@ impl<C> PeerFactory<C> {
     pub(crate) fn new(transport: Arc<dyn ReplicaTransport>, seen: Arc<SeenTable>, log: LogStore) -> Self {
         Self {
             transport,
-            seen,
+            seen_table: seen,
             log,
             followers: Followers::default(),
             _types: PhantomData,
@@ -54,7 +54,7 @@ impl<C> PeerFactory<C> {
             target,
             place,
             transport: self.transport.clone(),
-            seen: self.seen.clone(),
+            seen_table: self.seen_table.clone(),
             log: self.log.clone(),
             followers: self.followers.clone(),
             acked_index,
@@ -81,7 +81,7 @@ pub(crate) struct Peer<C> {
     target: ReplicaId,
     place: ReplicaPlace,
     transport: Arc<dyn ReplicaTransport>,
-    seen: Arc<SeenTable>,
+    seen_table: Arc<SeenTable>,
     /// The local replica's log.
     log: LogStore,
     /// All followers of the local replica.
@@ -123,11 +123,11 @@ impl<C: GroupTypes> Peer<C> {
         match rpc::read_reply(&reply) {
             // The replica is missing or stopped. `Unreachable` makes openraft back off.
             Ok((ReplyRow::Refused { reason }, _)) => Err(RPCError::Unreachable(Unreachable::from_string(reason))),
-            Ok((ReplyRow::Newer { upto }, _)) => {
+            Ok((ReplyRow::Newer { max_level: upto }, _)) => {
                 let reason = format!("the peer's release supports levels only up to {upto}");
                 Err(RPCError::Unreachable(Unreachable::from_string(reason)))
             }
-            Ok(read) => Ok(read),
+            Ok(decoded) => Ok(decoded),
             Err(error) => Err(RPCError::Network(NetworkError::new(&error))),
         }
     }
@@ -142,7 +142,7 @@ impl<C: GroupTypes> Peer<C> {
         match self.call(Class::Vote, frame, option).await? {
             (ReplyRow::Vote { vote, granted, last }, _) => {
                 if granted && !pre_vote {
-                    self.seen.record(self.target, rpc.vote.leader_id, None);
+                    self.seen_table.record(self.target, rpc.vote.leader_id, None);
                 }
                 Ok(VoteResponse::new(Vote::from(vote), last.map(Into::into), granted))
             }
@@ -159,13 +159,13 @@ impl<C: GroupTypes> Peer<C> {
             AppendEntriesResponse::PartialSuccess(upto) => *upto,
             AppendEntriesResponse::Conflict | AppendEntriesResponse::HigherVote(_) => return,
         };
-        self.seen.record(self.target, rpc.vote.leader_id, upto);
+        self.seen_table.record(self.target, rpc.vote.leader_id, upto);
         self.acked_index
             .fetch_max(upto.map_or(0, |upto| upto.index), Ordering::Relaxed);
     }
 
     pub(crate) fn record_installed(&self, vote: &Vote, last: LogId) {
-        self.seen.record(self.target, vote.leader_id, Some(last));
+        self.seen_table.record(self.target, vote.leader_id, Some(last));
     }
 }
 
@@ -231,7 +231,7 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
         futures::pin_mut!(send);
         match futures::future::select(cancel, send).await {
             futures::future::Either::Left((closed, _)) => Err(StreamingError::Closed(closed)),
-            futures::future::Either::Right((sent, _)) => sent,
+            futures::future::Either::Right((send_result, _)) => send_result,
         }
     }
 

@@ -12,7 +12,9 @@ use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
 use shelf::{BulkProgress, Shelf, ShelfError};
 
-use crate::limits::{PACE_PAUSE_FACTOR, PACE_PAUSE_MS_MAX, PACE_PAUSE_MS_MIN, PACED_BYTES, USERS_PRESENT_MS};
+use crate::limits::{
+    PACE_PAUSE_FACTOR, PACE_PAUSE_MS_MAX, PACE_PAUSE_MS_MIN, TRANSFER_BYTES_PER_YIELD, USER_TRAFFIC_WINDOW_MS,
+};
 use crate::types::GroupTypes;
 
 /// Runs one transfer step on an I/O thread, under the shelf's throttle. `step` also returns the bytes that it read or wrote.
@@ -23,30 +25,30 @@ pub(crate) async fn run_throttled<C: GroupTypes, T: Send + 'static>(
     shelf: &Shelf,
     step: impl FnOnce() -> Result<(T, usize), ShelfError> + Send + 'static,
 ) -> Result<T, ShelfError> {
-    let mut work = shelf.bulk().lock_step().await;
-    if let Some(pause) = next_pause(&mut work, shelf.bulk().take_user_activity()) {
+    let mut progress = shelf.bulk().lock_step().await;
+    if let Some(pause) = next_pause(&mut progress, shelf.bulk().take_user_activity()) {
         C::sleep(pause).await;
     }
-    let began = C::now();
+    let started_at = C::now();
     let (outcome, bytes) = shelf.run_io(step).await?;
-    work.bytes += bytes;
-    work.elapsed += began.elapsed();
+    progress.bytes += bytes;
+    progress.elapsed += started_at.elapsed();
     Ok(outcome)
 }
 
 /// The pause before the next step. It grows with the duration of the last steps, so a slow disk gets longer pauses.
-fn next_pause(work: &mut BulkProgress, had_user_traffic: bool) -> Option<Duration> {
+fn next_pause(progress: &mut BulkProgress, had_user_traffic: bool) -> Option<Duration> {
     if had_user_traffic {
-        work.users_active_for = Duration::from_millis(USERS_PRESENT_MS);
+        progress.users_active_for = Duration::from_millis(USER_TRAFFIC_WINDOW_MS);
     }
-    if work.bytes < PACED_BYTES {
+    if progress.bytes < TRANSFER_BYTES_PER_YIELD {
         return None;
     }
-    work.bytes = 0;
-    let [least, most] = [PACE_PAUSE_MS_MIN, PACE_PAUSE_MS_MAX].map(Duration::from_millis);
-    let pause = (mem::take(&mut work.elapsed) * PACE_PAUSE_FACTOR).clamp(least, most);
-    let is_due = !work.users_active_for.is_zero();
-    work.users_active_for = work.users_active_for.saturating_sub(pause);
+    progress.bytes = 0;
+    let [min_pause, max_pause] = [PACE_PAUSE_MS_MIN, PACE_PAUSE_MS_MAX].map(Duration::from_millis);
+    let pause = (mem::take(&mut progress.elapsed) * PACE_PAUSE_FACTOR).clamp(min_pause, max_pause);
+    let is_due = !progress.users_active_for.is_zero();
+    progress.users_active_for = progress.users_active_for.saturating_sub(pause);
     is_due.then_some(pause)
 }
 
@@ -55,32 +57,49 @@ mod tests {
     use super::*;
 
     /// The pause in milliseconds after a step of this size and duration.
-    fn after(work: &mut BulkProgress, bytes: usize, took_ms: u64, has_had_users: bool) -> Option<u64> {
-        work.bytes += bytes;
-        work.elapsed += Duration::from_millis(took_ms);
-        next_pause(work, has_had_users).map(|pause| pause.as_millis().try_into().unwrap())
+    fn pause_after_step(
+        progress: &mut BulkProgress,
+        bytes: usize,
+        took_ms: u64,
+        had_user_traffic: bool,
+    ) -> Option<u64> {
+        progress.bytes += bytes;
+        progress.elapsed += Duration::from_millis(took_ms);
+        next_pause(progress, had_user_traffic).map(|pause| pause.as_millis().try_into().unwrap())
     }
 
     #[test]
     fn transfer_pauses_only_while_there_is_user_traffic() {
-        let work = &mut BulkProgress::default();
-        assert_eq!(after(work, PACED_BYTES, 1, false), None);
-        assert_eq!(after(work, PACED_BYTES / 2, 0, true), None, "small steps add up");
-        assert_eq!(after(work, PACED_BYTES / 2, 0, false), Some(PACE_PAUSE_MS_MIN));
-        let further: u64 = (0..1_000).map_while(|_| after(work, PACED_BYTES, 0, false)).sum();
+        let progress = &mut BulkProgress::default();
+        assert_eq!(pause_after_step(progress, TRANSFER_BYTES_PER_YIELD, 1, false), None);
         assert_eq!(
-            PACE_PAUSE_MS_MIN + further,
-            USERS_PRESENT_MS.next_multiple_of(PACE_PAUSE_MS_MIN)
+            pause_after_step(progress, TRANSFER_BYTES_PER_YIELD / 2, 0, true),
+            None,
+            "small steps add up"
+        );
+        assert_eq!(
+            pause_after_step(progress, TRANSFER_BYTES_PER_YIELD / 2, 0, false),
+            Some(PACE_PAUSE_MS_MIN)
+        );
+        let total_pause_ms: u64 = (0..1_000)
+            .map_while(|_| pause_after_step(progress, TRANSFER_BYTES_PER_YIELD, 0, false))
+            .sum();
+        assert_eq!(
+            PACE_PAUSE_MS_MIN + total_pause_ms,
+            USER_TRAFFIC_WINDOW_MS.next_multiple_of(PACE_PAUSE_MS_MIN)
         );
     }
 
     #[test]
     fn a_slow_disk_gets_longer_pauses_up_to_a_bound() {
-        let work = &mut BulkProgress::default();
+        let progress = &mut BulkProgress::default();
         assert_eq!(
-            after(work, PACED_BYTES, 10, true),
+            pause_after_step(progress, TRANSFER_BYTES_PER_YIELD, 10, true),
             Some(10 * u64::from(PACE_PAUSE_FACTOR))
         );
-        assert_eq!(after(work, PACED_BYTES, 5_000, true), Some(PACE_PAUSE_MS_MAX));
+        assert_eq!(
+            pause_after_step(progress, TRANSFER_BYTES_PER_YIELD, 5_000, true),
+            Some(PACE_PAUSE_MS_MAX)
+        );
     }
 }

@@ -11,11 +11,11 @@ use shelf::{ErrorClass, ShelfError, ShelfLabel};
 /// other than damage.
 pub(crate) fn intact_record(
     shelf: &ShelfLabel,
-    read: Result<Option<Bytes>, ShelfError>,
+    read_result: Result<Option<Bytes>, ShelfError>,
 ) -> Result<Option<Bytes>, ShelfError> {
-    let record = match read {
+    let record = match read_result {
         Err(error) if error.class() == ErrorClass::Medium => None,
-        read => read?,
+        read_result => read_result?,
     };
     match record.as_ref().map(piece::verify) {
         Some(Ok(_)) => Ok(record),
@@ -29,8 +29,8 @@ pub(crate) fn intact_record(
 /// A piece record in a format that only later releases support.
 #[cfg(test)]
 pub(crate) fn newer_format_record() -> Bytes {
-    let known = piece::encode(b"a body", piece::PiecePosition::Whole).expect("small");
-    let mut record = known.record.to_vec();
+    let current_format = piece::encode(b"a body", piece::PiecePosition::Whole).expect("small");
+    let mut record = current_format.record.to_vec();
     // Every record begins with its version.
     record[0] += 1;
     Bytes::from(record)
@@ -43,15 +43,15 @@ mod tests {
     #[test]
     fn only_damaged_or_missing_pieces_are_replaced() {
         let shelf = ShelfLabel::new("s", 1);
-        let found = |record: &[u8]| intact_record(&shelf, Ok(Some(Bytes::copy_from_slice(record))));
-        let good = piece::encode(b"a body", piece::PiecePosition::Whole)
+        let check_record = |record: &[u8]| intact_record(&shelf, Ok(Some(Bytes::copy_from_slice(record))));
+        let intact = piece::encode(b"a body", piece::PiecePosition::Whole)
             .expect("small")
             .record;
-        assert_eq!(found(&good).expect("read").as_ref(), Some(&good));
-        let (last, others) = good.split_last().expect("not empty");
-        let damaged = [others, &[last ^ 1]].concat();
-        assert_eq!(found(&damaged).expect("read"), None);
-        assert_eq!(found(&piece::lost()).expect("read"), None);
+        assert_eq!(check_record(&intact).expect("read").as_ref(), Some(&intact));
+        let (last, leading_bytes) = intact.split_last().expect("not empty");
+        let damaged = [leading_bytes, &[last ^ 1]].concat();
+        assert_eq!(check_record(&damaged).expect("read"), None);
+        assert_eq!(check_record(&piece::lost()).expect("read"), None);
         assert_eq!(intact_record(&shelf, Ok(None)).expect("read"), None);
         let unreadable = |class| intact_record(&shelf, Err(ShelfError::new(&shelf, class, "read", "a test")));
         assert_eq!(unreadable(ErrorClass::Medium).expect("damage"), None);
@@ -60,7 +60,7 @@ mod tests {
             ErrorClass::Closed
         );
         assert_eq!(
-            found(&newer_format_record()).expect_err("newer").class(),
+            check_record(&newer_format_record()).expect_err("newer").class(),
             ErrorClass::Newer
         );
     }

@@ -63,8 +63,8 @@ pub(crate) struct DurablePosition {
 
 impl DurablePosition {
     /// Whether the replica has lost data that other nodes saw from it.
-    pub(crate) fn is_behind(&self, seen: &SeenPosition) -> bool {
-        self.vote < Some(seen.vote) || (self.vote == Some(seen.vote) && self.last < seen.last)
+    pub(crate) fn is_behind(&self, observed: &SeenPosition) -> bool {
+        self.vote < Some(observed.vote) || (self.vote == Some(observed.vote) && self.last < observed.last)
     }
 }
 
@@ -98,8 +98,8 @@ impl SeenTable {
     /// The records that exist for `replicas`.
     pub(crate) fn records_for(&self, replicas: &[ReplicaId]) -> Vec<(ReplicaId, SeenPosition)> {
         let rows = self.lock();
-        let known = |replica: &ReplicaId| rows.get(replica).map(|seen| (*replica, *seen));
-        replicas.iter().filter_map(known).collect()
+        let record_of = |replica: &ReplicaId| rows.get(replica).map(|seen| (*replica, *seen));
+        replicas.iter().filter_map(record_of).collect()
     }
 }
 
@@ -119,7 +119,7 @@ mod tests {
         Some(LogId { leader_id, index })
     }
 
-    fn held(term: u64, last: Option<LogId>) -> DurablePosition {
+    fn durable_position(term: u64, last: Option<LogId>) -> DurablePosition {
         DurablePosition {
             vote: Some(vote(term, 1)),
             last,
@@ -149,14 +149,14 @@ mod tests {
             vote: vote(3, 1),
             last: entry(3, 10),
         };
-        assert!(held(3, entry(3, 9)).is_behind(&seen));
+        assert!(durable_position(3, entry(3, 9)).is_behind(&seen));
         assert!(
-            held(3, entry(2, 50)).is_behind(&seen),
+            durable_position(3, entry(2, 50)).is_behind(&seen),
             "a stale tail is not what was acknowledged"
         );
-        assert!(held(3, None).is_behind(&seen));
-        assert!(!held(3, entry(3, 10)).is_behind(&seen));
-        assert!(!held(3, entry(3, 11)).is_behind(&seen));
+        assert!(durable_position(3, None).is_behind(&seen));
+        assert!(!durable_position(3, entry(3, 10)).is_behind(&seen));
+        assert!(!durable_position(3, entry(3, 11)).is_behind(&seen));
     }
 
     #[test]
@@ -165,8 +165,11 @@ mod tests {
             vote: vote(3, 1),
             last: entry(3, 10),
         };
-        assert!(held(2, entry(2, 99)).is_behind(&seen));
+        assert!(durable_position(2, entry(2, 99)).is_behind(&seen));
         assert!(DurablePosition { vote: None, last: None }.is_behind(&seen));
-        assert!(!held(4, entry(2, 5)).is_behind(&seen), "a later leader may have cut it");
+        assert!(
+            !durable_position(4, entry(2, 5)).is_behind(&seen),
+            "a later leader may have cut it"
+        );
     }
 }

@@ -26,12 +26,12 @@ use minicbor::{Decode, Encode};
 use shelf::{KeyRange, ShelfError, StateTxn};
 
 use super::state_rows::StateRowError;
-use crate::limits::{LANE_OUTCOMES_MAX, LANE_REPLY_BYTES_MAX};
+use crate::limits::{SESSION_OUTCOMES_MAX, SESSION_REPLY_BYTES_MAX};
 use crate::record::{decode_record, encode_record};
 use crate::types::{Incarnation, RequestId, RequestOutcome};
 
-const SESSION: u8 = 0x10;
-const OUTCOME: u8 = 0x12;
+const SESSION_KEY_TAG: u8 = 0x10;
+const OUTCOME_KEY_TAG: u8 = 0x12;
 
 /// The session of one sending node in a group.
 #[derive(Encode, Decode)]
@@ -80,15 +80,15 @@ pub(crate) enum SessionLookup {
 
 /// Whether a state key belongs to a session.
 pub(crate) fn is_session_key(key: &[u8]) -> bool {
-    matches!(key, [0xFF, SESSION | OUTCOME, ..])
+    matches!(key, [0xFF, SESSION_KEY_TAG | OUTCOME_KEY_TAG, ..])
 }
 
 fn session_key(node: NodeId) -> Vec<u8> {
-    [&[0xFF, SESSION], node.0.as_slice()].concat()
+    [&[0xFF, SESSION_KEY_TAG], node.0.as_slice()].concat()
 }
 
 fn outcome_key(node: NodeId, counter: u64) -> Vec<u8> {
-    [&[0xFF, OUTCOME], node.0.as_slice(), &counter.to_be_bytes()].concat()
+    [&[0xFF, OUTCOME_KEY_TAG], node.0.as_slice(), &counter.to_be_bytes()].concat()
 }
 
 fn decode_outcome(row: &Bytes) -> Result<RequestOutcome, StateRowError> {
@@ -207,12 +207,12 @@ impl Session {
             self.outcomes.retain(|stored| stored.counter >= acked_below);
             self.acked_below = acked_below;
         }
-        if row.len() > LANE_REPLY_BYTES_MAX {
-            self.store_in_own_row(txn, node, request.counter, row);
+        if row.len() > SESSION_REPLY_BYTES_MAX {
+            self.store_in_separate_row(txn, node, request.counter, row);
         } else {
-            if self.outcomes.len() >= LANE_OUTCOMES_MAX {
+            if self.outcomes.len() >= SESSION_OUTCOMES_MAX {
                 for stored in std::mem::take(&mut self.outcomes) {
-                    self.store_in_own_row(txn, node, stored.counter, Bytes::from(stored.row));
+                    self.store_in_separate_row(txn, node, stored.counter, Bytes::from(stored.row));
                 }
             }
             self.outcomes.push(SessionOutcome {
@@ -225,18 +225,18 @@ impl Session {
     }
 
     /// Stores an outcome in a separate row.
-    fn store_in_own_row(&mut self, txn: &mut StateTxn<'_>, node: NodeId, counter: u64, row: Bytes) {
+    fn store_in_separate_row(&mut self, txn: &mut StateTxn<'_>, node: NodeId, counter: u64, row: Bytes) {
         self.rows_below = self.rows_below.max(counter + 1);
         txn.put(outcome_key(node, counter), row);
     }
 
     /// Deletes the outcome rows with counters below `end_counter`.
-    fn delete_rows(&self, txn: &mut StateTxn<'_>, node: NodeId, below: u64) -> Result<(), ShelfError> {
-        let below = below.min(self.rows_below);
-        if below <= self.acked_below {
+    fn delete_rows(&self, txn: &mut StateTxn<'_>, node: NodeId, end_counter: u64) -> Result<(), ShelfError> {
+        let end_counter = end_counter.min(self.rows_below);
+        if end_counter <= self.acked_below {
             return Ok(());
         }
-        let range = KeyRange::new(outcome_key(node, self.acked_below), outcome_key(node, below));
+        let range = KeyRange::new(outcome_key(node, self.acked_below), outcome_key(node, end_counter));
         let mut keys = Vec::new();
         txn.scan(&range, &mut |key, _| {
             keys.push(key.to_vec());
@@ -302,7 +302,7 @@ mod tests {
     }
 
     /// All these tests run within one entry.
-    fn replied(text: &'static str) -> RequestOutcome {
+    fn reply_outcome(text: &'static str) -> RequestOutcome {
         RequestOutcome::Reply {
             index: LogIndex(1),
             reply: reply(text),
@@ -319,7 +319,10 @@ mod tests {
         );
         assert_eq!(known_outcome(&txn, &request(1, 1, 0)).unwrap(), None);
         store_reply(&mut txn, &request(1, 1, 0), &reply("first")).unwrap();
-        assert_eq!(known_outcome(&txn, &request(1, 1, 0)).unwrap(), Some(replied("first")));
+        assert_eq!(
+            known_outcome(&txn, &request(1, 1, 0)).unwrap(),
+            Some(reply_outcome("first"))
+        );
     }
 
     #[test]
@@ -335,7 +338,10 @@ mod tests {
                 Some(RequestOutcome::Stale)
             );
         }
-        assert_eq!(known_outcome(&txn, &request(1, 3, 0)).unwrap(), Some(replied("three")));
+        assert_eq!(
+            known_outcome(&txn, &request(1, 3, 0)).unwrap(),
+            Some(reply_outcome("three"))
+        );
     }
 
     #[test]
@@ -349,7 +355,7 @@ mod tests {
             Some(RequestOutcome::Cancelled)
         );
         store_reply(&mut txn, &request(1, 6, 0), &reply("done")).unwrap();
-        assert_eq!(cancel(&mut txn, &request(1, 6, 0)).unwrap(), replied("done"));
+        assert_eq!(cancel(&mut txn, &request(1, 6, 0)).unwrap(), reply_outcome("done"));
     }
 
     #[test]
@@ -362,10 +368,10 @@ mod tests {
         );
         open_session(&mut txn, &request(2, 0, 0)).unwrap();
         store_reply(&mut txn, &request(2, 1, 0), &reply("of 2")).unwrap();
-        let known = Some(request(2, 0, 0).incarnation);
+        let known_incarnation = Some(request(2, 0, 0).incarnation);
         assert_eq!(
             known_outcome(&txn, &request(3, 1, 0)).unwrap(),
-            Some(RequestOutcome::NoSession(known))
+            Some(RequestOutcome::NoSession(known_incarnation))
         );
         open_session(&mut txn, &request(3, 0, 0)).unwrap();
         assert_eq!(known_outcome(&txn, &request(3, 1, 0)).unwrap(), None);
@@ -373,10 +379,10 @@ mod tests {
             known_outcome(&txn, &request(2, 1, 0)).unwrap(),
             Some(RequestOutcome::Stale)
         );
-        let known = Some(request(3, 0, 0).incarnation);
+        let known_incarnation = Some(request(3, 0, 0).incarnation);
         assert_eq!(
             open_session(&mut txn, &request(2, 0, 0)).unwrap(),
-            RequestOutcome::NoSession(known)
+            RequestOutcome::NoSession(known_incarnation)
         );
     }
     #[test]
@@ -384,9 +390,9 @@ mod tests {
         let view = empty_view();
         let mut txn = StateTxn::new(&view, LogIndex(1));
         open_session(&mut txn, &request(1, 0, 0)).unwrap();
-        let large = Bytes::from(vec![b'x'; LANE_REPLY_BYTES_MAX]);
+        let large = Bytes::from(vec![b'x'; SESSION_REPLY_BYTES_MAX]);
         // The first request is still pending, so nothing is acknowledged.
-        let last = 3 * LANE_OUTCOMES_MAX as u64;
+        let last = 3 * SESSION_OUTCOMES_MAX as u64;
         for counter in (2..last).chain([1]) {
             let reply = if counter == 7 { large.clone() } else { reply("small") };
             store_reply(&mut txn, &request(1, counter, 1), &reply).unwrap();
@@ -399,12 +405,12 @@ mod tests {
             assert_eq!(reply.len() == large.len(), counter == 7);
         }
         assert_eq!(known_outcome(&txn, &request(1, last, 1)).unwrap(), None);
-        assert!(separate_row_count(&txn) >= LANE_OUTCOMES_MAX);
+        assert!(separate_row_count(&txn) >= SESSION_OUTCOMES_MAX);
         store_reply(&mut txn, &request(1, last, last), &reply("after all")).unwrap();
         assert_eq!(separate_row_count(&txn), 0);
         for counter in 1..last {
-            let known = known_outcome(&txn, &request(1, counter, 1)).unwrap();
-            assert_eq!(known, Some(RequestOutcome::Stale), "{counter}");
+            let outcome = known_outcome(&txn, &request(1, counter, 1)).unwrap();
+            assert_eq!(outcome, Some(RequestOutcome::Stale), "{counter}");
         }
     }
 
@@ -413,7 +419,7 @@ mod tests {
         let view = empty_view();
         let mut txn = StateTxn::new(&view, LogIndex(1));
         open_session(&mut txn, &request(1, 0, 0)).unwrap();
-        let large = Bytes::from(vec![b'x'; LANE_REPLY_BYTES_MAX]);
+        let large = Bytes::from(vec![b'x'; SESSION_REPLY_BYTES_MAX]);
         store_reply(&mut txn, &request(1, 5, 0), &large).unwrap();
         assert_eq!(separate_row_count(&txn), 1);
         open_session(&mut txn, &request(2, 0, 0)).unwrap();

@@ -72,14 +72,14 @@ pub(crate) fn log_time(store: &ReplicaStore, view: &StateView) -> Result<u64, Sh
 
 /// Advances log time to `stamped_ms` if that is later. Returns the entry's log time.
 pub(super) fn advance_log_time(txn: &mut StateTxn<'_>, stamped_ms: u64) -> Result<u64, StateRowError> {
-    let before = match txn.get(LOG_TIME)? {
+    let previous_ms = match txn.get(LOG_TIME)? {
         Some(row) => decode_record::<u64>("log time", &row)?.0,
         None => 0,
     };
-    if stamped_ms > before {
+    if stamped_ms > previous_ms {
         txn.put(LOG_TIME, encode_record(&stamped_ms, &[]));
     }
-    Ok(stamped_ms.max(before))
+    Ok(stamped_ms.max(previous_ms))
 }
 
 /// Reads the vote and the last log id, from the log or the applied state. Blocks on the disk.

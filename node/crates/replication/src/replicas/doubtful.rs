@@ -38,7 +38,7 @@ impl DoubtfulReplicas {
 
     pub(crate) fn of_group(&self, group: GroupId) -> Option<ReplicaSpec> {
         let replicas = self.0.read().unwrap_or_else(PoisonError::into_inner);
-        replicas.values().find(|one| one.store.group() == group).cloned()
+        replicas.values().find(|spec| spec.store.group() == group).cloned()
     }
 
     pub(crate) fn insert(&self, replica: ReplicaSpec) {

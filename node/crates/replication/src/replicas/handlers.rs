@@ -10,7 +10,7 @@ use openraft::type_config::TypeConfigExt;
 use placement::FreeSpaceClass;
 
 use super::Replicas;
-use crate::limits::{BEAT_WITHIN_MS, DIGEST_MS};
+use crate::limits::{DIGEST_TIMEOUT_MS, HEARTBEAT_BATCH_TIMEOUT_MS};
 use crate::raft::digest::{Digest, DigestStatus};
 use crate::raft::level::highest_level_in;
 use crate::raft::pace::run_throttled;
@@ -35,7 +35,7 @@ impl<C: GroupTypes> Replicas<C> {
         }
         if !pre_vote {
             // A candidate has its own vote on disk.
-            self.seen.record(vote.leader_id.node_id, vote.leader_id, None);
+            self.seen_table.record(vote.leader_id.node_id, vote.leader_id, None);
         }
         match self.get(to) {
             Some(replica) => replica.vote(request, pre_vote).await,
@@ -44,7 +44,7 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// Handles AppendEntries.
-    pub(crate) async fn append(&self, row: RequestRow, rest: Bytes) -> Bytes {
+    pub(crate) async fn append(&self, row: RequestRow, body: Bytes) -> Bytes {
         let RequestRow::Append {
             to,
             vote,
@@ -60,12 +60,12 @@ impl<C: GroupTypes> Replicas<C> {
         if let Some(refusal) = self.refuse_retired(&vote) {
             return refusal;
         }
-        self.seen
+        self.seen_table
             .record(vote.leader_id.node_id, vote.leader_id, synced.map(Into::into));
         let Some(replica) = self.get(to) else {
             return not_here(to);
         };
-        let entries = match rpc::append_entries(&lengths, rest) {
+        let entries = match rpc::append_entries(&lengths, body) {
             Ok(entries) => entries,
             Err(RecordError::Newer { .. }) => return self.levels.too_new_reply(),
             Err(error) => return refused(error),
@@ -93,17 +93,17 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// Answers a batch of AppendEntries as if each had arrived alone. A stuck replica gets an empty reply.
-    pub(crate) async fn append_shared(&self, lengths: &[u32], rest: Bytes) -> Bytes {
-        let requests = match rpc::shared_parts(lengths, rest) {
+    pub(crate) async fn append_shared(&self, lengths: &[u32], body: Bytes) -> Bytes {
+        let requests = match rpc::shared_parts(lengths, body) {
             Ok(requests) => requests,
             Err(error) => return refused(error),
         };
         let answers = requests.into_iter().map(|request| async move {
             // Copy the request, or else one group's log tail would keep the entries of all other groups in memory.
             match rpc::read_request(&Bytes::copy_from_slice(&request)) {
-                Ok((row, rest)) => {
-                    let timeout = Duration::from_millis(BEAT_WITHIN_MS);
-                    C::timeout(timeout, self.append(row, rest)).await.unwrap_or_default()
+                Ok((row, body)) => {
+                    let timeout = Duration::from_millis(HEARTBEAT_BATCH_TIMEOUT_MS);
+                    C::timeout(timeout, self.append(row, body)).await.unwrap_or_default()
                 }
                 Err(RecordError::Newer { .. }) => self.levels.too_new_reply(),
                 Err(error) => refused(error),
@@ -121,34 +121,36 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// Reports the end of a replica's log, even if the replica is doubtful.
-    pub(crate) async fn log_end(&self, of: ReplicaId) -> Bytes {
-        match (self.get(of), self.doubtful.get(of)) {
+    pub(crate) async fn log_end(&self, replica_id: ReplicaId) -> Bytes {
+        match (self.get(replica_id), self.doubtful.get(replica_id)) {
             (Some(replica), _) => replica.log_end().await,
             (None, Some(doubtful)) => doubtful.log_end().await,
-            (None, None) => not_here(of),
+            (None, None) => not_here(replica_id),
         }
     }
 
     /// Reports a replica's digest at a check entry.
-    pub(crate) async fn digest(&self, of: ReplicaId, index: LogIndex) -> Bytes {
-        let Some(replica) = self.get(of) else {
-            return not_here(of);
+    pub(crate) async fn digest(&self, replica_id: ReplicaId, index: LogIndex) -> Bytes {
+        let Some(replica) = self.get(replica_id) else {
+            return not_here(replica_id);
         };
         let digests = replica.machine().digests();
-        let _ = C::timeout(Duration::from_millis(DIGEST_MS), digests.wait_for(index)).await;
+        let _ = C::timeout(Duration::from_millis(DIGEST_TIMEOUT_MS), digests.wait_for(index)).await;
         match digests.status_at(index) {
             Some(DigestStatus::Ready(Digest { level, hash: digest })) => {
                 rpc::write_reply(&ReplyRow::Digest { digest, level }, &[])
             }
             Some(DigestStatus::InProgress) => rpc::write_reply(&ReplyRow::DigestInProgress, &[]),
-            Some(DigestStatus::Failed) | None => refused(format!("replica {of} took no digest at entry {index}")),
+            Some(DigestStatus::Failed) | None => {
+                refused(format!("replica {replica_id} took no digest at entry {index}"))
+            }
         }
     }
 
     /// Lets a replica's shelf receive data of a level, or refuses.
-    pub(crate) async fn admit(&self, of: ReplicaId, mark: &LevelMark) -> Bytes {
-        let Some(replica) = self.get(of) else {
-            return not_here(of);
+    pub(crate) async fn admit(&self, replica_id: ReplicaId, mark: &LevelMark) -> Bytes {
+        let Some(replica) = self.get(replica_id) else {
+            return not_here(replica_id);
         };
         let refusal = self
             .levels
@@ -158,7 +160,7 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// Handles one step of an incoming snapshot.
-    pub(crate) async fn handle_snapshot_step(&self, to: ReplicaId, row: RequestRow, rest: Bytes) -> Bytes {
+    pub(crate) async fn handle_snapshot_step(&self, to: ReplicaId, row: RequestRow, body: Bytes) -> Bytes {
         let Some(replica) = self.get(to) else {
             return not_here(to);
         };
@@ -183,7 +185,7 @@ impl<C: GroupTypes> Replicas<C> {
         if self.peers.health().free_space(replica.place()) >= FreeSpaceClass::NoGrowth {
             return refused("the receiving shelf has no space for a snapshot");
         }
-        let step = run_throttled::<C, _>(&shelf, move || match machine.handle_snapshot_step(row, rest) {
+        let step = run_throttled::<C, _>(&shelf, move || match machine.handle_snapshot_step(row, body) {
             Ok((reply, bytes)) => Ok((Ok(reply), bytes)),
             Err(error) => Ok((Err(error), 0)),
         });

@@ -11,9 +11,9 @@ use futures::future::{join, join_all};
 use mail_model::{NodeId, ReplicaId};
 use openraft::type_config::TypeConfigExt;
 
-use super::replica::Beat;
+use super::replica::LeaderTick;
 use super::{Replica, Replicas};
-use crate::limits::{GROUPS_PER_FRAME_MAX, HEARTBEAT_MS, ROLL_CALL_MS};
+use crate::limits::{GROUPS_PER_FRAME_MAX, HEARTBEAT_MS, ROLL_CALL_TIMEOUT_MS};
 use crate::record::LogIdRow;
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
@@ -32,22 +32,26 @@ impl<C: GroupTypes> Replicas<C> {
     async fn tick(self: Arc<Self>) {
         let replicas = self.all();
         let mut heartbeats = Vec::new();
-        let mut rolls = BTreeMap::<NodeId, Vec<RollCallEntry<'_, C>>>::new();
+        let mut entries_by_node = BTreeMap::<NodeId, Vec<RollCallEntry<'_, C>>>::new();
         for replica in &replicas {
             match replica.tick() {
                 None => {}
-                Some(Beat::Heartbeat) => heartbeats.push(replica.send_heartbeats()),
-                Some(Beat::RollCall(last)) => {
+                Some(LeaderTick::Heartbeat) => heartbeats.push(replica.send_heartbeats()),
+                Some(LeaderTick::RollCall(last)) => {
                     for (id, place) in replica.membership().nodes().filter(|(id, _)| **id != replica.id()) {
-                        rolls.entry(place.node).or_default().push((*id, replica, last));
+                        entries_by_node
+                            .entry(place.node)
+                            .or_default()
+                            .push((*id, replica, last));
                     }
                 }
             }
         }
         let mut calls = Vec::new();
-        for (node, roll) in &rolls {
+        for (node, node_entries) in &entries_by_node {
             calls.extend(
-                roll.chunks(GROUPS_PER_FRAME_MAX)
+                node_entries
+                    .chunks(GROUPS_PER_FRAME_MAX)
                     .map(|part| self.send_roll_call(*node, part)),
             );
         }
@@ -55,19 +59,19 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// Sends a roll call to `node`, and wakes each group whose follower is not present.
-    async fn send_roll_call(&self, node: NodeId, roll: &[RollCallEntry<'_, C>]) {
-        let of = roll.iter().map(|(id, _, last)| (*id, last.into())).collect();
-        let frame = rpc::write_request(&RequestRow::RollCall { of }, &[]);
+    async fn send_roll_call(&self, node: NodeId, entries: &[RollCallEntry<'_, C>]) {
+        let followers = entries.iter().map(|(id, _, last)| (*id, last.into())).collect();
+        let frame = rpc::write_request(&RequestRow::RollCall { followers }, &[]);
         let reply = self
             .peers
-            .call(node, Class::Vote, frame, Duration::from_millis(ROLL_CALL_MS));
-        let present = match reply.await.map(|reply| rpc::read_reply(&reply)) {
-            Ok(Ok((ReplyRow::Present { each }, _))) => each,
+            .call(node, Class::Vote, frame, Duration::from_millis(ROLL_CALL_TIMEOUT_MS));
+        let presence = match reply.await.map(|reply| rpc::read_reply(&reply)) {
+            Ok(Ok((ReplyRow::Present { is_present: each }, _))) => each,
             _ => Vec::new(),
         };
         let mut heartbeats = Vec::new();
-        for (at, (_, leader, _)) in roll.iter().enumerate() {
-            if present.get(at) != Some(&true) {
+        for (position, (_, leader, _)) in entries.iter().enumerate() {
+            if presence.get(position) != Some(&true) {
                 leader.end_quiescence();
                 heartbeats.push(leader.send_heartbeats());
             }
@@ -76,14 +80,14 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// Reports which of these replicas follow the leader of the given entry and have applied it. Never waits.
-    pub(crate) fn answer_roll_call(&self, of: Vec<(ReplicaId, LogIdRow)>) -> Bytes {
+    pub(crate) fn answer_roll_call(&self, followers: Vec<(ReplicaId, LogIdRow)>) -> Bytes {
         let is_present = |(id, last)| {
             let last = LogId::from(last);
             !self.retired.contains(last.leader_id.node_id)
                 && self.get(id).is_some_and(|replica| replica.is_present(last))
         };
-        let each = of.into_iter().map(is_present).collect();
-        rpc::write_reply(&ReplyRow::Present { each }, &[])
+        let presence = followers.into_iter().map(is_present).collect();
+        rpc::write_reply(&ReplyRow::Present { is_present: presence }, &[])
     }
 }
 

@@ -45,7 +45,7 @@ impl LogHolds {
     /// honours only backups that make progress. A shelf that accepts no more mail honours no backup.
     pub(super) fn purge_limit(&self, group: GroupId, free_space: FreeSpaceClass) -> Option<LogIndex> {
         let (inner, has_space) = (self.lock(), free_space < FreeSpaceClass::NoLeaders);
-        let pins = inner.pinned.iter().filter(|(of, _)| *of == group);
+        let pins = inner.pinned.iter().filter(|(pinned_group, _)| *pinned_group == group);
         let pinned = pins.filter_map(|(_, pin)| pin.upgrade().map(|index| *index));
         let archived = inner.archived.get(&group).copied();
         pinned
@@ -67,19 +67,19 @@ mod tests {
     #[test]
     fn filling_shelf_holds_the_log_only_for_a_progressing_backup() {
         let (holds, group) = (LogHolds::default(), GroupId(1));
-        let rooms = [
+        let classes = [
             FreeSpaceClass::NoReplicas,
             FreeSpaceClass::NoLeaders,
             FreeSpaceClass::NoGrowth,
         ];
-        let held = || rooms.map(|room| holds.purge_limit(group, room).map(|index| index.0));
+        let purge_limits = || classes.map(|class| holds.purge_limit(group, class).map(|index| index.0));
         holds.hold_all();
-        assert_eq!(held(), [Some(0), None, None]);
+        assert_eq!(purge_limits(), [Some(0), None, None]);
         holds.set_archived([(group, LogIndex(40))].into(), BTreeSet::new());
-        assert_eq!(held(), [Some(40), Some(40), None]);
+        assert_eq!(purge_limits(), [Some(40), Some(40), None]);
         holds.set_archived([(group, LogIndex(40))].into(), [group].into());
-        assert_eq!(held(), [Some(40), None, None]);
+        assert_eq!(purge_limits(), [Some(40), None, None]);
         let _pin = holds.pin(group, LogIndex(50));
-        assert_eq!(held(), [Some(40), Some(50), None]);
+        assert_eq!(purge_limits(), [Some(40), Some(50), None]);
     }
 }

@@ -72,10 +72,10 @@ impl KnownLevels {
     /// # Errors
     /// [`ErrorClass::Newer`] for such a replica, or a shelf error.
     pub(crate) async fn check_replica(&self, store: &ReplicaStore) -> Result<(), ShelfError> {
-        let (task_store, last) = (store.clone(), self.max_level);
+        let (task_store, max_level) = (store.clone(), self.max_level);
         let read = move || {
             let mark = level_of(&task_store.state_view()?).map_err(|error| error.into_shelf_error(&task_store))?;
-            if mark.level <= last {
+            if mark.level <= max_level {
                 task_store.shelf().raise_level(&mark)?;
             }
             Ok(mark)

@@ -42,7 +42,7 @@ use self::levels::KnownLevels;
 use self::retired::RetiredReplicas;
 use self::running::RunningReplicas;
 use crate::api::{BoxFuture, FeedEvent, ReadError};
-use crate::limits::{HAND_OVER_MS, LIVENESS_MS};
+use crate::limits::{HAND_OVER_TIMEOUT_MS, LIVENESS_INTERVAL_MS};
 use crate::peers::Peers;
 use crate::raft::log_store::BlobSource;
 use crate::raft::seen::SeenTable;
@@ -52,7 +52,7 @@ use crate::types::{GroupTypes, LogId, ReplicaPlace, Vote};
 pub(crate) use self::holds::LogHolds;
 pub(crate) use self::plans::Plans;
 pub use self::replica::ReplicaStatus;
-pub(crate) use self::replica::{ProposalResult, Replica, Roster, members_of};
+pub(crate) use self::replica::{MemberList, ProposalResult, Replica, members_of};
 pub use self::start::{ReplicaSpec, StartError};
 
 /// Gives local replicas and their subscribers access to other nodes. The layer above implements it and routes the requests.
@@ -82,7 +82,7 @@ pub(crate) struct Replicas<C: GroupTypes> {
     pub(crate) holds: Arc<LogHolds>,
     /// Replicas that failed to start and will be retried.
     failed_to_start: Mutex<BTreeMap<ReplicaId, ReplicaSpec>>,
-    seen: Arc<SeenTable>,
+    seen_table: Arc<SeenTable>,
 }
 
 impl<C: GroupTypes> Replicas<C> {
@@ -99,7 +99,7 @@ impl<C: GroupTypes> Replicas<C> {
             doubtful: DoubtfulReplicas::default(),
             holds: Arc::default(),
             failed_to_start: Mutex::default(),
-            seen: Arc::default(),
+            seen_table: Arc::default(),
         }
     }
 
@@ -142,31 +142,31 @@ impl<C: GroupTypes> Replicas<C> {
 
     /// The location of a group's leader, according to the local replicas.
     pub(crate) fn known_leader(&self, group: GroupId) -> Option<ReplicaPlace> {
-        let local = self.of_group(group);
-        let leader = local.iter().find_map(|replica| replica.leader());
+        let local_replicas = self.of_group(group);
+        let leader = local_replicas.iter().find_map(|replica| replica.leader());
         leader.map(|(_, place)| place)
     }
 
     /// The locations of a group's replicas, from a local replica or else from the plan.
     pub(crate) fn members(&self, group: GroupId) -> Vec<(ReplicaId, ReplicaPlace)> {
-        let local = self.most_applied_first(group).into_iter();
-        let mut known = local.map(|replica| replica.members());
-        let members = known.find(|members| !members.is_empty());
+        let local_replicas = self.most_applied_first(group).into_iter();
+        let mut member_lists = local_replicas.map(|replica| replica.members());
+        let members = member_lists.find(|members| !members.is_empty());
         let members = members.unwrap_or_else(|| self.plans.members(group));
         members.into_iter().map(|(id, place, _)| (id, place)).collect()
     }
 
     /// A group's level, from a local replica or from its plan. It may be stale.
     pub(crate) fn level(&self, group: GroupId) -> Level {
-        let local = self.of_group(group).into_iter();
-        let local = local.map(|replica| replica.machine().level()).max();
-        local.unwrap_or_default().max(self.plans.level(group))
+        let local_levels = self.of_group(group).into_iter();
+        let local_levels = local_levels.map(|replica| replica.machine().level()).max();
+        local_levels.unwrap_or_default().max(self.plans.level(group))
     }
 
     /// The last votes of a group's running local replicas.
     pub(crate) fn last_votes(&self, group: GroupId) -> Vec<(ReplicaId, Vote)> {
-        let local = self.of_group(group);
-        local
+        let local_replicas = self.of_group(group);
+        local_replicas
             .iter()
             .filter_map(|replica| Some((replica.id(), replica.last_vote()?)))
             .collect()
@@ -178,8 +178,10 @@ impl<C: GroupTypes> Replicas<C> {
             return;
         };
         if !self.retired.contains(committed.leader_id.node_id) {
-            let local = self.of_group(group);
-            local.iter().for_each(|replica| replica.record_committed(committed));
+            let local_replicas = self.of_group(group);
+            local_replicas
+                .iter()
+                .for_each(|replica| replica.record_committed(committed));
         }
     }
 
@@ -198,7 +200,7 @@ impl<C: GroupTypes> Replicas<C> {
             }
             match replica.feeds().subscribe(topic, subscriber) {
                 Ok(()) => return Ok(()),
-                Err(back) => subscriber = back,
+                Err(returned) => subscriber = returned,
             }
         }
         Err(subscriber)
@@ -248,15 +250,15 @@ impl<C: GroupTypes> Replicas<C> {
         for replica in self.all() {
             replica.hand_over(self.peers.unfit_to_lead()).await;
         }
-        let handed_over = async {
+        let transfers_done = async {
             while self.all().iter().any(|replica| replica.leads()) {
-                C::sleep(Duration::from_millis(LIVENESS_MS)).await;
+                C::sleep(Duration::from_millis(LIVENESS_INTERVAL_MS)).await;
             }
         };
         // A leader that is alone in its group, or has no majority, cannot transfer leadership.
-        let _ = C::timeout(Duration::from_millis(HAND_OVER_MS), handed_over).await;
-        let all = std::mem::take(&mut *self.running.write().unwrap_or_else(PoisonError::into_inner));
-        for replica in all.all() {
+        let _ = C::timeout(Duration::from_millis(HAND_OVER_TIMEOUT_MS), transfers_done).await;
+        let running_replicas = std::mem::take(&mut *self.running.write().unwrap_or_else(PoisonError::into_inner));
+        for replica in running_replicas.all() {
             replica.stop().await;
         }
     }

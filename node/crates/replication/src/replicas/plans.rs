@@ -7,7 +7,7 @@ use std::sync::{PoisonError, RwLock, RwLockReadGuard};
 use mail_model::{GroupId, Level, NodeId, ReplicaId, Votes};
 use placement::GroupPlan;
 
-use super::Roster;
+use super::MemberList;
 use crate::types::ReplicaPlace;
 
 /// The plan of each group.
@@ -37,12 +37,12 @@ impl Plans {
     }
 
     /// The planned members of a group, with their locations.
-    pub(crate) fn members(&self, group: GroupId) -> Roster {
-        let of =
+    pub(crate) fn members(&self, group: GroupId) -> MemberList {
+        let to_members =
             |rows: &[(ReplicaId, ReplicaPlace)], votes| rows.iter().map(|(id, place)| (*id, *place, votes)).collect();
         self.read().get(&group).map_or_else(Vec::new, |plan| {
-            let voters: Vec<_> = of(&plan.voters, Votes::BOTH);
-            [voters, of(&plan.learners, Votes::NONE)].concat()
+            let voters: Vec<_> = to_members(&plan.voters, Votes::BOTH);
+            [voters, to_members(&plan.learners, Votes::NONE)].concat()
         })
     }
 

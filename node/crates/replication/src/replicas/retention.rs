@@ -19,38 +19,38 @@ use openraft::type_config::TypeConfigExt;
 use placement::FreeSpaceClass;
 
 use super::{ReplicaStatus, Replicas};
-use crate::limits::{FREE_BODIES_MS, LOG_CHECK_MS, LOG_HELD_FACTOR};
+use crate::limits::{FREE_BODIES_INTERVAL_MS, LOG_BACKUP_RETENTION_FACTOR, LOG_CHECK_INTERVAL_MS};
 use crate::types::GroupTypes;
 
 /// The last entry that a replica may purge, if its log has grown by `log_bytes` since the last purge and should retain about
 /// `retention_bytes`.
-fn purge_upto(status: &ReplicaStatus, grown: u64, keep: u64) -> Option<u64> {
-    if grown < keep || status.applied_index == 0 {
+fn purge_upto(status: &ReplicaStatus, log_bytes: u64, retention_bytes: u64) -> Option<u64> {
+    if log_bytes < retention_bytes || status.applied_index == 0 {
         return None;
     }
-    if !status.leads || grown >= keep.saturating_mul(2) {
+    if !status.leads || log_bytes >= retention_bytes.saturating_mul(2) {
         return Some(status.applied_index);
     }
-    let slowest = status.matched.iter().map(|(_, index)| *index).min();
-    Some(slowest.unwrap_or(u64::MAX).min(status.applied_index)).filter(|upto| *upto > 0)
+    let slowest_index = status.matched.iter().map(|(_, index)| *index).min();
+    Some(slowest_index.unwrap_or(u64::MAX).min(status.applied_index)).filter(|upto| *upto > 0)
 }
 
 /// The last entry that backups allow a replica to purge. Backups need the log after `hold`.
-fn backup_purge_limit(hold: Option<LogIndex>, grown: u64, keep: u64) -> u64 {
-    let hold_applies = grown < keep.saturating_mul(LOG_HELD_FACTOR);
+fn backup_purge_limit(hold: Option<LogIndex>, log_bytes: u64, retention_bytes: u64) -> u64 {
+    let hold_applies = log_bytes < retention_bytes.saturating_mul(LOG_BACKUP_RETENTION_FACTOR);
     hold.filter(|_| hold_applies).map_or(u64::MAX, |hold| hold.0)
 }
 
 impl<C: GroupTypes> Replicas<C> {
     /// Starts trimming the local replicas' logs to about `retention_bytes` each. The task exits when this value is dropped.
-    pub(crate) fn start_log_retention(self: &Arc<Self>, keep_bytes: u64) {
-        drop(C::spawn(retention_loop(Arc::downgrade(self), keep_bytes)));
+    pub(crate) fn start_log_retention(self: &Arc<Self>, retention_bytes: u64) {
+        drop(C::spawn(retention_loop(Arc::downgrade(self), retention_bytes)));
     }
 }
 
-async fn retention_loop<C: GroupTypes>(replicas: Weak<Replicas<C>>, keep_bytes: u64) {
+async fn retention_loop<C: GroupTypes>(replicas: Weak<Replicas<C>>, retention_bytes: u64) {
     loop {
-        C::sleep(Duration::from_millis(LOG_CHECK_MS)).await;
+        C::sleep(Duration::from_millis(LOG_CHECK_INTERVAL_MS)).await;
         let Some(replicas) = replicas.upgrade() else { return };
         for replica in replicas.all() {
             let status = replica.status();
@@ -65,30 +65,34 @@ async fn retention_loop<C: GroupTypes>(replicas: Weak<Replicas<C>>, keep_bytes: 
                     places.all(|place| !health.is_bad(place)),
                 )
             };
-            let held_after = backup_purge_limit(
+            let backup_limit = backup_purge_limit(
                 replicas.holds.purge_limit(status.group, free_space),
                 replica.appended_bytes(),
-                keep_bytes,
+                retention_bytes,
             );
-            match purge_upto(&status, replica.appended_bytes(), keep_bytes) {
-                Some(upto) => replica.purge(upto.min(held_after)).await,
+            match purge_upto(&status, replica.appended_bytes(), retention_bytes) {
+                Some(upto) => replica.purge(upto.min(backup_limit)).await,
                 None => replica.purge_bootstrap_entries().await,
             }
             // An unavailable member needs the log, or else a costlier snapshot. Rejecting mail is worse than either.
-            let (grown, is_urgent) = match free_space {
+            let (pressure_factor, is_urgent) = match free_space {
                 FreeSpaceClass::Enough => (1, false),
                 FreeSpaceClass::NoReplicas | FreeSpaceClass::NoLeaders => (1, all_available),
                 FreeSpaceClass::NoGrowth | FreeSpaceClass::Nothing => (2, true),
             };
-            if let Some(upto) = purge_upto(&status, grown, 1) {
-                let pause_ms = if is_urgent { LOG_CHECK_MS } else { FREE_BODIES_MS };
-                let freeing = replica.free_bodies(
-                    LogIndex(upto.min(held_after)),
+            if let Some(upto) = purge_upto(&status, pressure_factor, 1) {
+                let pause_ms = if is_urgent {
+                    LOG_CHECK_INTERVAL_MS
+                } else {
+                    FREE_BODIES_INTERVAL_MS
+                };
+                let free_future = replica.free_bodies(
+                    LogIndex(upto.min(backup_limit)),
                     pause_ms,
                     free_space > FreeSpaceClass::Enough,
                 );
                 // One hung disk must not delay the replicas on other disks for long.
-                drop(C::timeout(Duration::from_millis(LOG_CHECK_MS), freeing).await);
+                drop(C::timeout(Duration::from_millis(LOG_CHECK_INTERVAL_MS), free_future).await);
             }
         }
     }
@@ -99,7 +103,7 @@ mod tests {
     use super::*;
     use mail_model::{GroupId, ReplicaId};
 
-    const KEEP: u64 = 1_000;
+    const RETENTION_BYTES: u64 = 1_000;
 
     fn leader(applied_index: u64, matched: &[u64]) -> ReplicaStatus {
         ReplicaStatus {
@@ -120,22 +124,34 @@ mod tests {
 
     #[test]
     fn small_log_is_not_purged() {
-        assert_eq!(purge_upto(&leader(100, &[100, 100]), KEEP - 1, KEEP), None);
+        assert_eq!(
+            purge_upto(&leader(100, &[100, 100]), RETENTION_BYTES - 1, RETENTION_BYTES),
+            None
+        );
     }
 
     #[test]
     fn leader_retains_the_log_for_a_lagging_follower_up_to_a_limit() {
-        assert_eq!(purge_upto(&leader(100, &[100, 40]), KEEP, KEEP), Some(40));
-        assert_eq!(purge_upto(&leader(100, &[100, 0]), KEEP, KEEP), None);
-        assert_eq!(purge_upto(&leader(100, &[100, 40]), 2 * KEEP, KEEP), Some(100));
+        assert_eq!(
+            purge_upto(&leader(100, &[100, 40]), RETENTION_BYTES, RETENTION_BYTES),
+            Some(40)
+        );
+        assert_eq!(
+            purge_upto(&leader(100, &[100, 0]), RETENTION_BYTES, RETENTION_BYTES),
+            None
+        );
+        assert_eq!(
+            purge_upto(&leader(100, &[100, 40]), 2 * RETENTION_BYTES, RETENTION_BYTES),
+            Some(100)
+        );
     }
 
     #[test]
     fn a_backup_holds_the_log_up_to_a_bound() {
-        let (hold, bound) = (Some(LogIndex(40)), LOG_HELD_FACTOR * KEEP);
-        assert_eq!(backup_purge_limit(hold, bound - 1, KEEP), 40);
-        assert_eq!(backup_purge_limit(hold, bound, KEEP), u64::MAX);
-        assert_eq!(backup_purge_limit(None, 0, KEEP), u64::MAX);
+        let (hold, bound) = (Some(LogIndex(40)), LOG_BACKUP_RETENTION_FACTOR * RETENTION_BYTES);
+        assert_eq!(backup_purge_limit(hold, bound - 1, RETENTION_BYTES), 40);
+        assert_eq!(backup_purge_limit(hold, bound, RETENTION_BYTES), u64::MAX);
+        assert_eq!(backup_purge_limit(None, 0, RETENTION_BYTES), u64::MAX);
     }
 
     #[test]
@@ -144,6 +160,6 @@ mod tests {
             leads: false,
             ..leader(70, &[])
         };
-        assert_eq!(purge_upto(&follower, KEEP, KEEP), Some(70));
+        assert_eq!(purge_upto(&follower, RETENTION_BYTES, RETENTION_BYTES), Some(70));
     }
 }

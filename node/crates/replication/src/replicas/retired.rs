@@ -18,27 +18,27 @@ use mail_model::{ReplicaId, ShelfId};
 use openraft::type_config::TypeConfigExt;
 
 use super::{Replica, ReplicaSpec, Replicas};
-use crate::api::GivenUpReplicas;
-use crate::limits::{READ_GIVEN_UP_MS, READ_SHELVES_MS};
+use crate::api::DirectoryRetiredReplicas;
+use crate::limits::{READ_RETIRED_TIMEOUT_MS, READ_SHELVES_TIMEOUT_MS};
 use crate::types::GroupTypes;
 use crate::watched::Watched;
 
 /// The retired replicas known to this node.
 pub(crate) struct RetiredReplicas {
-    retired: RwLock<GivenUpReplicas>,
+    retired: RwLock<DirectoryRetiredReplicas>,
     /// Local shelves that are still unread and may list more retired replicas.
-    unread: Watched<BTreeSet<ShelfId>>,
+    unread_shelves: Watched<BTreeSet<ShelfId>>,
 }
 
 impl RetiredReplicas {
     pub(super) fn new(shelves: BTreeSet<ShelfId>) -> Self {
         Self {
             retired: RwLock::default(),
-            unread: Watched::new(shelves),
+            unread_shelves: Watched::new(shelves),
         }
     }
 
-    fn read(&self) -> RwLockReadGuard<'_, GivenUpReplicas> {
+    fn read(&self) -> RwLockReadGuard<'_, DirectoryRetiredReplicas> {
         self.retired.read().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -47,21 +47,21 @@ impl RetiredReplicas {
     }
 
     /// Merges the retired replicas from one copy of the directory.
-    pub(crate) fn merge(&self, incoming: GivenUpReplicas) {
+    pub(crate) fn merge(&self, incoming: DirectoryRetiredReplicas) {
         let mut current = self.retired.write().unwrap_or_else(PoisonError::into_inner);
         match incoming.recovered_ms.cmp(&current.recovered_ms) {
             Ordering::Less => {}
             Ordering::Equal => {
-                let GivenUpReplicas {
+                let DirectoryRetiredReplicas {
                     replicas,
-                    deleted: gone,
+                    deleted: deleted_ids,
                     ..
                 } = &mut *current;
                 for (first, last) in incoming.deleted.runs() {
-                    gone.add(*first, *last);
+                    deleted_ids.add(*first, *last);
                 }
                 replicas.extend(incoming.replicas);
-                replicas.retain(|replica| !gone.contains(*replica));
+                replicas.retain(|replica| !deleted_ids.contains(*replica));
             }
             Ordering::Greater => *current = incoming,
         }
@@ -74,17 +74,17 @@ impl RetiredReplicas {
 
     /// Marks a local shelf as read, or as unreadable.
     pub(super) fn mark_shelf_read(&self, shelf: ShelfId) {
-        self.unread.modify(|unread| unread.remove(&shelf));
+        self.unread_shelves.modify(|unread| unread.remove(&shelf));
     }
 
     /// The retired replicas among `replicas`.
-    fn among(&self, replicas: &[ReplicaId]) -> GivenUpReplicas {
+    fn filter_retired(&self, replicas: &[ReplicaId]) -> DirectoryRetiredReplicas {
         let current = self.read();
         let replicas = replicas.iter().filter(|replica| current.contains(**replica));
-        GivenUpReplicas {
+        DirectoryRetiredReplicas {
             recovered_ms: current.recovered_ms,
             replicas: replicas.copied().collect(),
-            ..GivenUpReplicas::default()
+            ..DirectoryRetiredReplicas::default()
         }
     }
 }
@@ -93,17 +93,19 @@ impl<C: GroupTypes> Replicas<C> {
     /// Asks the other nodes whether local replicas were retired while this node was out of contact, and stops those replicas
     /// permanently. Waits for any silent node that is not yet known to be dead.
     pub(crate) async fn stop_retired(&self) {
-        let running = self.all();
-        if running.is_empty() {
+        let running_replicas = self.all();
+        if running_replicas.is_empty() {
             return;
         }
-        let ids = running.iter().map(|replica| replica.id()).collect();
+        let ids = running_replicas.iter().map(|replica| replica.id()).collect();
         let mut nodes = self.plans.other_nodes(self.peers.node());
         nodes.extend(self.peers.others());
         nodes.retain(|node| !self.peers.health().dead.contains(node));
         self.request_seen(nodes, ids, true).await;
         // Stop them concurrently, so that a hung disk cannot keep replicas on other shelves running.
-        let retired = running.iter().filter(|replica| self.retired.contains(replica.id()));
+        let retired = running_replicas
+            .iter()
+            .filter(|replica| self.retired.contains(replica.id()));
         join_all(retired.map(|replica| self.stop_permanently(replica))).await;
     }
 
@@ -123,7 +125,10 @@ impl<C: GroupTypes> Replicas<C> {
     pub(super) async fn read_retired(&self, replicas: &[ReplicaSpec]) {
         for spec in replicas {
             let (store, app) = (spec.store.clone(), spec.app.clone());
-            let read = spec.store.shelf().run_io(move || app.given_up(&store.state_view()?));
+            let read = spec
+                .store
+                .shelf()
+                .run_io(move || app.retired_replicas(&store.state_view()?));
             // A read error is reported later, when the replica starts.
             if let Ok(listed) = read.await {
                 self.retired.merge(listed);
@@ -132,12 +137,17 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// The retired replicas among `replicas`, for any node's request. Waits briefly for unread shelves to complete the answer.
-    pub(super) async fn retired_among(&self, replicas: &[ReplicaId]) -> GivenUpReplicas {
-        let is_read = self.retired.unread.wait_for(BTreeSet::is_empty);
+    pub(super) async fn retired_among(&self, replicas: &[ReplicaId]) -> DirectoryRetiredReplicas {
+        let is_read = self.retired.unread_shelves.wait_for(BTreeSet::is_empty);
         // The timeout keeps a hung disk from blocking other nodes' start.
-        let startup_remaining = Duration::from_millis(READ_SHELVES_MS).saturating_sub(self.peers.timeline().uptime());
-        let _ = C::timeout(startup_remaining.min(Duration::from_millis(READ_GIVEN_UP_MS)), is_read).await;
-        self.retired.among(replicas)
+        let startup_remaining =
+            Duration::from_millis(READ_SHELVES_TIMEOUT_MS).saturating_sub(self.peers.timeline().uptime());
+        let _ = C::timeout(
+            startup_remaining.min(Duration::from_millis(READ_RETIRED_TIMEOUT_MS)),
+            is_read,
+        )
+        .await;
+        self.retired.filter_retired(replicas)
     }
 }
 
@@ -145,33 +155,33 @@ impl<C: GroupTypes> Replicas<C> {
 mod tests {
     use super::*;
 
-    fn given_up(recovered_ms: u64, replicas: &[u64]) -> GivenUpReplicas {
-        GivenUpReplicas {
+    fn retired_set(recovered_ms: u64, replicas: &[u64]) -> DirectoryRetiredReplicas {
+        DirectoryRetiredReplicas {
             recovered_ms,
             replicas: replicas.iter().copied().map(ReplicaId).collect(),
-            ..GivenUpReplicas::default()
+            ..DirectoryRetiredReplicas::default()
         }
     }
 
     #[test]
     fn replica_stays_retired_after_its_row_is_deleted() {
-        let (table, mut later) = (RetiredReplicas::new(BTreeSet::new()), given_up(0, &[]));
-        later.deleted.add(1, 2);
-        table.merge(later);
-        table.merge(given_up(0, &[1]));
-        assert_eq!(table.among(&[1, 2, 3].map(ReplicaId)), given_up(0, &[1, 2]));
+        let (table, mut later_set) = (RetiredReplicas::new(BTreeSet::new()), retired_set(0, &[]));
+        later_set.deleted.add(1, 2);
+        table.merge(later_set);
+        table.merge(retired_set(0, &[1]));
+        assert_eq!(table.filter_retired(&[1, 2, 3].map(ReplicaId)), retired_set(0, &[1, 2]));
     }
 
     #[test]
     fn more_recently_recovered_directory_takes_precedence() {
         let table = RetiredReplicas::new(BTreeSet::new());
-        table.merge(given_up(0, &[1]));
-        table.merge(given_up(0, &[2]));
+        table.merge(retired_set(0, &[1]));
+        table.merge(retired_set(0, &[2]));
         assert!(table.contains(ReplicaId(1)) && table.contains(ReplicaId(2)));
         // The directory was recovered from n3, and later from n1 by an administrator who did not know of n3.
-        table.merge(given_up(7, &[1, 2]));
-        table.merge(given_up(9, &[2, 3]));
-        table.merge(given_up(7, &[1]));
-        assert_eq!(table.among(&[1, 2, 3].map(ReplicaId)), given_up(9, &[2, 3]));
+        table.merge(retired_set(7, &[1, 2]));
+        table.merge(retired_set(9, &[2, 3]));
+        table.merge(retired_set(7, &[1]));
+        assert_eq!(table.filter_retired(&[1, 2, 3].map(ReplicaId)), retired_set(9, &[2, 3]));
     }
 }

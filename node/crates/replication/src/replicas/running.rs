@@ -59,14 +59,20 @@ mod tests {
         for (id, group) in [(5, 1), (3, 2), (4, 1), (u64::MAX, 1), (0, 2)] {
             running.insert(ReplicaId(id), GroupId(group), Arc::new(id));
         }
-        let of = |running: &RunningReplicas<u64>, group| -> Vec<u64> {
+        let ids_of_group = |running: &RunningReplicas<u64>, group| -> Vec<u64> {
             let replicas = running.of_group(GroupId(group));
             replicas.iter().map(|replica| **replica).collect()
         };
-        assert_eq!((of(&running, 1), of(&running, 2)), (vec![4, 5, u64::MAX], vec![0, 3]));
+        assert_eq!(
+            (ids_of_group(&running, 1), ids_of_group(&running, 2)),
+            (vec![4, 5, u64::MAX], vec![0, 3])
+        );
         assert_eq!(running.remove(ReplicaId(5)).as_deref(), Some(&5));
         assert_eq!(running.remove(ReplicaId(5)), None);
-        assert_eq!((of(&running, 1), of(&running, 3)), (vec![4, u64::MAX], vec![]));
+        assert_eq!(
+            (ids_of_group(&running, 1), ids_of_group(&running, 3)),
+            (vec![4, u64::MAX], vec![])
+        );
         assert_eq!(
             (running.all().len(), running.get(ReplicaId(3)).as_deref()),
             (4, Some(&3))

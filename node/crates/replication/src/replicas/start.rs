@@ -20,8 +20,8 @@ use shelf::{ReplicaState, ReplicaStore, Shelf, ShelfError};
 
 use super::replica::ReplicaContext;
 use super::{PeerBlobs, Replica, Replicas};
-use crate::api::{GivenUpReplicas, StateMachine};
-use crate::limits::ASK_SEEN_MS;
+use crate::api::{DirectoryRetiredReplicas, StateMachine};
+use crate::limits::STARTUP_QUERY_TIMEOUT_MS;
 use crate::peers::Outgoing;
 use crate::raft::seen::{DurablePosition, SeenPosition};
 use crate::raft::{durably, state_rows};
@@ -89,29 +89,29 @@ pub struct ReplicaSpec {
 impl<C: GroupTypes> Replicas<C> {
     /// Runs local replicas until they are stopped or their shelf fails. First asks the other nodes, in one batch, what they saw
     /// from these replicas, and waits at most [`STARTUP_QUERY_TIMEOUT_MS`]. The results are in the order of `specs`.
-    pub(crate) async fn start(self: &Arc<Self>, starting: Vec<ReplicaSpec>) -> Vec<Result<(), StartError>> {
-        if starting.is_empty() {
+    pub(crate) async fn start(self: &Arc<Self>, specs: Vec<ReplicaSpec>) -> Vec<Result<(), StartError>> {
+        if specs.is_empty() {
             return Vec::new();
         }
         // Drop pending retries, which may refer to an earlier opening of the shelf.
         self.failed_to_start()
-            .retain(|id, _| starting.iter().all(|spec| spec.store.id() != *id));
-        self.read_retired(&starting).await;
-        for spec in &starting {
+            .retain(|id, _| specs.iter().all(|spec| spec.store.id() != *id));
+        self.read_retired(&specs).await;
+        for spec in &specs {
             self.retired.mark_shelf_read(spec.place.shelf);
         }
-        let data_loss = self.find_data_loss(&starting).await;
-        let affected = starting.iter().filter(|spec| data_loss.contains_key(&spec.store.id()));
+        let data_loss = self.find_data_loss(&specs).await;
+        let affected = specs.iter().filter(|spec| data_loss.contains_key(&spec.store.id()));
         let shelves: BTreeMap<_, _> = affected
             .map(|spec| (spec.place.shelf, spec.store.shelf().clone()))
             .collect();
-        let mut doubted = BTreeMap::new();
+        let mut doubtful_shelves = BTreeMap::new();
         for (id, shelf) in shelves {
-            doubted.insert(id, self.mark_shelf_doubtful(id, &shelf).await);
+            doubtful_shelves.insert(id, self.mark_shelf_doubtful(id, &shelf).await);
         }
-        let mut outcomes = Vec::with_capacity(starting.len());
-        for spec in starting {
-            outcomes.push(match doubted.get(&spec.place.shelf) {
+        let mut outcomes = Vec::with_capacity(specs.len());
+        for spec in specs {
+            outcomes.push(match doubtful_shelves.get(&spec.place.shelf) {
                 None => self.start_one(spec).await,
                 Some(Err(error)) => Err(error.clone().into()),
                 Some(Ok(())) => {
@@ -119,11 +119,11 @@ impl<C: GroupTypes> Replicas<C> {
                     self.doubtful.insert(spec);
                     Err(match data_loss.get(&replica) {
                         None => StartError::ShelfLostData { replica, group },
-                        Some((seen, held)) => StartError::LostData {
+                        Some((seen, on_disk)) => StartError::LostData {
                             replica,
                             group,
                             seen: seen.to_string(),
-                            held: held.to_string(),
+                            held: on_disk.to_string(),
                         },
                     })
                 }
@@ -133,19 +133,20 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// The replicas in `specs` that have less data than other nodes saw from them, with both positions.
-    async fn find_data_loss(&self, starting: &[ReplicaSpec]) -> BTreeMap<ReplicaId, (SeenPosition, DurablePosition)> {
-        let ids = starting.iter().map(|spec| spec.store.id()).collect();
+    async fn find_data_loss(&self, specs: &[ReplicaSpec]) -> BTreeMap<ReplicaId, (SeenPosition, DurablePosition)> {
+        let ids = specs.iter().map(|spec| spec.store.id()).collect();
         let mut nodes = self.plans.other_nodes(self.peers.node());
         nodes.extend(self.peers.others());
         nodes.insert(self.peers.node());
-        let seen = self.request_seen(nodes, ids, false).await;
+        let observed = self.request_seen(nodes, ids, false).await;
         let mut data_loss = BTreeMap::new();
-        for spec in starting {
+        for spec in specs {
             // A read error is reported later, when the replica starts.
-            if let (Some(seen), Ok(held)) = (seen.get(&spec.store.id()), read_durable_position(&spec.store).await)
-                && held.is_behind(seen)
+            if let (Some(observed), Ok(on_disk)) =
+                (observed.get(&spec.store.id()), read_durable_position(&spec.store).await)
+                && on_disk.is_behind(observed)
             {
-                data_loss.insert(spec.store.id(), (*seen, held));
+                data_loss.insert(spec.store.id(), (*observed, on_disk));
             }
         }
         data_loss
@@ -155,17 +156,19 @@ impl<C: GroupTypes> Replicas<C> {
     async fn mark_shelf_doubtful(&self, id: ShelfId, shelf: &Shelf) -> Result<(), ShelfError> {
         // A replica that is already running may have lost data too.
         for running in self.all().iter().filter(|running| running.place().shelf == id) {
-            let copy = self.start_spec(running.id());
+            let spec = self.start_spec(running.id());
             self.remove(running.id()).await;
-            copy.into_iter().for_each(|copy| self.doubtful.insert(copy));
+            spec.into_iter().for_each(|spec| self.doubtful.insert(spec));
         }
         let task_shelf = shelf.clone();
-        let doubt = move || {
-            let all = task_shelf.replicas()?;
-            let mut active = all.iter().filter(|replica| replica.state == ReplicaState::Active);
+        let mark_all_doubtful = move || {
+            let shelf_replicas = task_shelf.replicas()?;
+            let mut active = shelf_replicas
+                .iter()
+                .filter(|replica| replica.state == ReplicaState::Active);
             active.try_for_each(|replica| task_shelf.mark_replica_doubtful(replica.id))
         };
-        shelf.run_io(doubt).await
+        shelf.run_io(mark_all_doubtful).await
     }
 
     /// Runs a replica that has lost no data, unless it is retired.
@@ -189,9 +192,11 @@ impl<C: GroupTypes> Replicas<C> {
     /// failed to start last time. The shelf's other replicas keep running.
     pub(crate) async fn restart_stopped(self: &Arc<Self>, shelf: ShelfId) {
         let pending: Vec<ReplicaSpec> = {
-            let mut all = self.failed_to_start();
-            let of_shelf: Vec<_> = all.extract_if(.., |_, spec| spec.place.shelf == shelf).collect();
-            of_shelf.into_iter().map(|(_, spec)| spec).collect()
+            let mut failed_specs = self.failed_to_start();
+            let shelf_specs: Vec<_> = failed_specs
+                .extract_if(.., |_, spec| spec.place.shelf == shelf)
+                .collect();
+            shelf_specs.into_iter().map(|(_, spec)| spec).collect()
         };
         for spec in pending {
             let (id, group) = (spec.store.id(), spec.store.group());
@@ -206,15 +211,15 @@ impl<C: GroupTypes> Replicas<C> {
             let (store, app) = (replica.machine().store().clone(), replica.machine().app().clone());
             self.remove(id).await;
             // Sync first, because the next instance treats everything that it finds as durable.
-            let started = match durably(&store, |done| store.append(Vec::new(), done)).await {
+            let start_result = match durably(&store, |done| store.append(Vec::new(), done)).await {
                 Ok(()) => {
                     let place = replica.place();
-                    let started = self.start(vec![ReplicaSpec { store, place, app }]).await;
-                    started.into_iter().collect()
+                    let start_result = self.start(vec![ReplicaSpec { store, place, app }]).await;
+                    start_result.into_iter().collect()
                 }
                 Err(error) => Err(error.into()),
             };
-            match started {
+            match start_result {
                 Ok(()) => tracing::warn!(replica = %id, %group, "restarted a stopped replica"),
                 Err(error) => tracing::error!(replica = %id, %group, %error, "failed to restart a stopped replica"),
             }
@@ -222,9 +227,9 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// Registers doubtful replicas of a local shelf, until they are removed.
-    pub(crate) async fn register_doubtful(&self, doubtful: Vec<ReplicaSpec>) {
-        self.read_retired(&doubtful).await;
-        doubtful.into_iter().for_each(|spec| self.doubtful.insert(spec));
+    pub(crate) async fn register_doubtful(&self, specs: Vec<ReplicaSpec>) {
+        self.read_retired(&specs).await;
+        specs.into_iter().for_each(|spec| self.doubtful.insert(spec));
     }
 
     /// Sets the initial members of the groups whose first voter runs here. Skips groups that already have members.
@@ -234,8 +239,12 @@ impl<C: GroupTypes> Replicas<C> {
     pub(crate) async fn bootstrap(&self) -> Result<(), String> {
         let mut outcome = Ok(());
         for plan in self.plans.all() {
-            let first = plan.voters.iter().min().and_then(|(first, _)| self.get(*first));
-            let Some(replica) = first else { continue };
+            let first_voter = plan
+                .voters
+                .iter()
+                .min()
+                .and_then(|(first_voter, _)| self.get(*first_voter));
+            let Some(replica) = first_voter else { continue };
             if let Err(error) = replica.initialize(plan.voters).await {
                 outcome = Err(format!("group {}: {error}", plan.group));
             }
@@ -256,7 +265,7 @@ impl<C: GroupTypes> Replicas<C> {
                 group: spec.store.group(),
             }),
             transport: Arc::new(Outgoing(peers)),
-            seen: self.seen.clone(),
+            seen_table: self.seen_table.clone(),
         };
         let shelf = spec.store.shelf().clone();
         let replica = Arc::new(Replica::start(spec, context).await?);
@@ -266,13 +275,13 @@ impl<C: GroupTypes> Replicas<C> {
             .unwrap_or_else(PoisonError::into_inner)
             .insert(id, replica.group(), replica);
         let replicas = Arc::downgrade(self);
-        let watching = async move {
+        let watch_shelf = async move {
             let error = shelf.failed().await;
             if let Some(replicas) = replicas.upgrade() {
                 replicas.stop_after_shelf_failure(id, &error).await;
             }
         };
-        drop(C::spawn(watching));
+        drop(C::spawn(watch_shelf));
         Ok(())
     }
 
@@ -281,11 +290,17 @@ impl<C: GroupTypes> Replicas<C> {
     pub(super) async fn request_seen(
         &self,
         nodes: BTreeSet<NodeId>,
-        of: Vec<ReplicaId>,
+        replica_ids: Vec<ReplicaId>,
         are_running: bool,
     ) -> BTreeMap<ReplicaId, SeenPosition> {
-        let frame = rpc::write_request(&RequestRow::Seen { of, are_running }, &[]);
-        let timeout = Duration::from_millis(ASK_SEEN_MS);
+        let frame = rpc::write_request(
+            &RequestRow::Seen {
+                replicas: replica_ids,
+                are_running,
+            },
+            &[],
+        );
+        let timeout = Duration::from_millis(STARTUP_QUERY_TIMEOUT_MS);
         let requests = nodes.into_iter().map(|node| {
             let frame = frame.clone();
             // The transport also enforces the timeout, but start-up must not depend on the transport for that.
@@ -305,30 +320,30 @@ impl<C: GroupTypes> Replicas<C> {
             else {
                 continue;
             };
-            self.retired.merge(GivenUpReplicas {
+            self.retired.merge(DirectoryRetiredReplicas {
                 recovered_ms,
                 replicas: retired.into_iter().collect(),
-                ..GivenUpReplicas::default()
+                ..DirectoryRetiredReplicas::default()
             });
             for row in rows {
                 let seen = SeenPosition::from(row);
-                let known = latest.entry(row.replica).or_insert(seen);
-                *known = seen.max(*known);
+                let highest = latest.entry(row.replica).or_insert(seen);
+                *highest = seen.max(*highest);
             }
         }
         latest
     }
 
     /// Answers [`Replicas::request_seen`].
-    pub(crate) async fn answer_seen(&self, of: &[ReplicaId], are_running: bool) -> Bytes {
-        let GivenUpReplicas {
+    pub(crate) async fn answer_seen(&self, replica_ids: &[ReplicaId], are_running: bool) -> Bytes {
+        let DirectoryRetiredReplicas {
             recovered_ms, replicas, ..
-        } = self.retired_among(of).await;
+        } = self.retired_among(replica_ids).await;
         // Every node asks about all its running replicas once a second.
         let rows = if are_running {
             Vec::new()
         } else {
-            self.seen.records_for(of)
+            self.seen_table.records_for(replica_ids)
         };
         let rows = rows.into_iter().map(|(replica, seen)| seen.to_row(replica));
         let row = ReplyRow::Seen {

@@ -42,18 +42,18 @@ impl<C: GroupTypes> Requests<C> {
             let mut members = self.replicas.members(group);
             // Try local replicas last. They were already tried and may be stalled.
             members.sort_by_key(|(_, place)| place.node == self.peers.node());
-            let (mut absent, mut damaged) = (0, 0);
+            let (mut absent_count, mut damaged_count) = (0, 0);
             for (_, place) in &members {
                 match self.request_blob(group, index, *place, deadline).await {
                     Some(BlobCopy::Intact(record)) => return Ok(record),
-                    Some(BlobCopy::Damaged) => damaged += 1,
-                    Some(BlobCopy::Absent) => absent += 1,
+                    Some(BlobCopy::Damaged) => damaged_count += 1,
+                    Some(BlobCopy::Absent) => absent_count += 1,
                     None => {}
                 }
             }
-            if absent + damaged == members.len() && !members.is_empty() {
+            if absent_count + damaged_count == members.len() && !members.is_empty() {
                 let blob = BlobId { group, index };
-                return Err(match damaged {
+                return Err(match damaged_count {
                     0 => ReadError::NoSuchBlob(blob),
                     _ => ReadError::Damaged(blob),
                 });
@@ -95,8 +95,8 @@ impl<C: GroupTypes> Requests<C> {
 
     /// Reads a blob's plain bytes from a local replica, or else from another node. Repairs local copies found to be damaged.
     pub(crate) async fn read_blob(&self, id: BlobId, deadline: Deadline<C>) -> Result<CheckedPiece, ReadError> {
-        let mut damaged = Vec::new();
-        let (record, piece) = match self.find_local_blob(id, &mut damaged).await {
+        let mut damaged_replicas = Vec::new();
+        let (record, piece) = match self.find_local_blob(id, &mut damaged_replicas).await {
             Some(found) => found,
             None => {
                 let record = self.fetch_blob(id.group, id.index, deadline.remaining()).await?;
@@ -107,7 +107,7 @@ impl<C: GroupTypes> Requests<C> {
                 (record, piece)
             }
         };
-        for replica in damaged {
+        for replica in damaged_replicas {
             replica.repair_blob(id.index, record.clone());
         }
         Ok(piece)
@@ -116,9 +116,9 @@ impl<C: GroupTypes> Requests<C> {
     /// The first intact local record of a blob, and its decoded piece. Adds replicas with a damaged copy to `damaged`.
     async fn find_local_blob(&self, id: BlobId, damaged: &mut Vec<Arc<Replica<C>>>) -> Option<(Bytes, CheckedPiece)> {
         for replica in self.replicas.of_group(id.group) {
-            let reading = replica.clone();
+            let task_replica = replica.clone();
             let shelf = replica.machine().store().shelf();
-            let read = shelf.run_io(move || reading.blob(id.index));
+            let read = shelf.run_io(move || task_replica.blob(id.index));
             let Some(read) = self.with_local_timeout(replica.place(), read).await else {
                 continue;
             };
@@ -149,15 +149,15 @@ impl<C: GroupTypes> Requests<C> {
     pub(crate) async fn read_blobs(&self, group: GroupId, indexes: Vec<LogIndex>) -> Vec<Option<CheckedPiece>> {
         let none_found = vec![None; indexes.len()];
         let last = indexes.iter().max().copied().unwrap_or_default();
-        let mut local = self.replicas.of_group(group).into_iter();
-        let Some(replica) = local.find(|replica| replica.has_applied(last)) else {
+        let mut local_replicas = self.replicas.of_group(group).into_iter();
+        let Some(replica) = local_replicas.find(|replica| replica.has_applied(last)) else {
             return none_found;
         };
-        let reading = replica.clone();
+        let task_replica = replica.clone();
         let shelf = replica.machine().store().shelf();
         shelf.bulk().record_user_activity();
         let read = shelf.run_io(move || {
-            let records = reading.machine().store().blobs(&indexes)?;
+            let records = task_replica.machine().store().blobs(&indexes)?;
             let pieces = records.into_iter().map(|record| piece::decode(&record?).ok());
             Ok(pieces.collect())
         });
@@ -167,17 +167,17 @@ impl<C: GroupTypes> Requests<C> {
 
     /// Answers a request for a blob record from the local replicas.
     pub(crate) async fn answer_blob(&self, group: GroupId, index: LogIndex) -> Bytes {
-        let local = self.replicas.of_group(group);
-        let is_behind = local.iter().any(|replica| !replica.has_applied(index));
-        if local.is_empty() {
+        let local_replicas = self.replicas.of_group(group);
+        let is_behind = local_replicas.iter().any(|replica| !replica.has_applied(index));
+        if local_replicas.is_empty() {
             // The shelf of the group's local replica may be about to be opened.
             return refused(format!("no replica of group {group} here"));
         }
         let (mut is_damaged, mut is_newer) = (false, false);
-        for replica in local {
-            let reading = replica.clone();
+        for replica in local_replicas {
+            let task_replica = replica.clone();
             let shelf = replica.machine().store().shelf();
-            let record = match shelf.run_io(move || reading.blob(index)).await {
+            let record = match shelf.run_io(move || task_replica.blob(index)).await {
                 Ok(Some(record)) => record,
                 Ok(None) => continue,
                 Err(error) if error.class() == ErrorClass::Medium => {

@@ -10,7 +10,7 @@ use tokio::sync::mpsc::Sender;
 
 use super::Requests;
 use crate::api::{Feed, FeedEvent, Token};
-use crate::limits::{ATTEMPT_MS, FOLLOW_CROWDED_MS, FOLLOW_MS, RETRY_MS_MAX};
+use crate::limits::{ATTEMPT_TIMEOUT_MS, LONG_POLL_BUSY_TIMEOUT_MS, LONG_POLL_TIMEOUT_MS, RETRY_MS_MAX};
 use crate::rpc::{self, ReplyRow, RequestRow, refused};
 use crate::transport::Class;
 use crate::types::GroupTypes;
@@ -30,20 +30,20 @@ impl<C: GroupTypes> Requests<C> {
         let requests = Arc::downgrade(self);
         let forwarding = async move {
             let mut sender = sender;
-            for number in 0.. {
+            for poll_number in 0.. {
                 let Some(requests) = requests.upgrade() else { return };
-                if number > 0 {
+                if poll_number > 0 {
                     let subscriber = sender.clone();
                     match requests.replicas.subscribe(group, topic, sender) {
                         // The subscriber may have missed events during the switch.
                         Ok(()) => return drop(subscriber.send(FeedEvent::Lagged).await),
-                        Err(back) => sender = back,
+                        Err(returned) => sender = returned,
                     }
                 }
                 let events = tokio::select! {
                     biased;
                     () = sender.closed() => return,
-                    events = requests.next_events(group, topic, number) => events,
+                    events = requests.next_events(group, topic, poll_number) => events,
                 };
                 drop(requests);
                 let is_answered = events.is_ok();
@@ -61,33 +61,33 @@ impl<C: GroupTypes> Requests<C> {
     }
 
     /// Long-polls another node for a topic's events. Events between two polls may be lost.
-    async fn next_events(&self, group: GroupId, topic: u64, number: usize) -> Result<Vec<FeedEvent>, String> {
+    async fn next_events(&self, group: GroupId, topic: u64, poll_number: usize) -> Result<Vec<FeedEvent>, String> {
         let permit = self.long_poll_permits.acquire().await;
         let _permit = permit.map_err(|error| error.to_string())?;
-        let within_ms = match number {
+        let wait_ms = match poll_number {
             // The first poll only locates a node and returns immediately, so that earlier changes are noticed without waiting for
             // the next event.
             0 => 0,
-            _ if self.long_poll_permits.available_permits() == 0 => FOLLOW_CROWDED_MS,
-            _ => FOLLOW_MS,
+            _ if self.long_poll_permits.available_permits() == 0 => LONG_POLL_BUSY_TIMEOUT_MS,
+            _ => LONG_POLL_TIMEOUT_MS,
         };
         let row = RequestRow::Follow {
             group,
             topic,
-            within_ms,
+            timeout_ms: wait_ms,
         };
         let place = self
-            .likely_leader(group, number)
+            .likely_leader(group, poll_number)
             .ok_or_else(|| "no healthy replica".to_owned())?;
-        let timeout = Duration::from_millis(within_ms + ATTEMPT_MS);
+        let timeout = Duration::from_millis(wait_ms + ATTEMPT_TIMEOUT_MS);
         let frame = rpc::write_request(&row, &[]);
         let reply = self.peers.call_place(place, Class::Log, frame, timeout).await;
         let reply = reply.map_err(|error| error.to_string())?;
         match rpc::read_reply(&reply).map_err(|error| error.to_string())? {
-            (ReplyRow::Events { events }, mut rest) => events
+            (ReplyRow::Events { events }, mut body) => events
                 .into_iter()
                 .map(|(index, len)| {
-                    let event = rpc::take(&mut rest, len).map_err(|error| error.to_string())?;
+                    let event = rpc::take(&mut body, len).map_err(|error| error.to_string())?;
                     let token = Token(index);
                     Ok(FeedEvent::Event { token, event })
                 })
@@ -98,22 +98,22 @@ impl<C: GroupTypes> Requests<C> {
     }
 
     /// Answers a long poll for events from a local replica.
-    pub(crate) async fn answer_follow(&self, group: GroupId, topic: u64, within_ms: u64) -> Bytes {
+    pub(crate) async fn answer_follow(&self, group: GroupId, topic: u64, wait_ms: u64) -> Bytes {
         let (sender, mut feed) = Feed::new();
         if self.replicas.subscribe(group, topic, sender).is_err() {
             return refused(format!("no replica of group {group} here"));
         }
-        let timeout = Duration::from_millis(within_ms.min(FOLLOW_MS));
+        let timeout = Duration::from_millis(wait_ms.min(LONG_POLL_TIMEOUT_MS));
         let mut events = Vec::new();
-        let mut rest = BytesMut::new();
+        let mut body = BytesMut::new();
         let mut next = C::timeout(timeout, feed.next()).await.ok().flatten();
         while let Some(event) = next {
             if let FeedEvent::Event { token, event } = event {
                 events.push((token.0, rpc::len_u32(&event)));
-                rest.extend_from_slice(&event);
+                body.extend_from_slice(&event);
             }
             next = feed.try_next();
         }
-        rpc::write_reply(&ReplyRow::Events { events }, &rest)
+        rpc::write_reply(&ReplyRow::Events { events }, &body)
     }
 }

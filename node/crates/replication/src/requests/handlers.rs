@@ -47,7 +47,7 @@ impl<C: GroupTypes> Requests<C> {
         }
         let members = replica.members().into_iter();
         let members = members.map(|(_, place, votes)| (place, votes));
-        !self.peers.health().has_space(members) && replica.machine().grows(&command.payload)
+        !self.peers.health().has_space(members) && replica.machine().increases_disk_usage(&command.payload)
     }
 
     /// Reports the group's acknowledged index. `votes` are the last votes of the requesting node's replicas.
@@ -57,7 +57,7 @@ impl<C: GroupTypes> Requests<C> {
         };
         votes.extend(self.replicas.last_votes(group));
         match replica.read_index(votes).await {
-            Ok(at) => rpc::write_reply(&at, &[]),
+            Ok(reply_row) => rpc::write_reply(&reply_row, &[]),
             Err(Ok(leader)) => self.not_leader(group, leader),
             Err(Err(reason)) => refused(reason),
         }

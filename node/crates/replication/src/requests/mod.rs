@@ -38,7 +38,7 @@ use self::read_index::ReadIndexes;
 use self::sessions::ClientSessions;
 use self::shared_reads::SharedReads;
 use crate::api::{BoxFuture, FeedEvent, ReadError};
-use crate::limits::{ATTEMPT_MS, FOLLOWS_MAX};
+use crate::limits::{ATTEMPT_TIMEOUT_MS, LONG_POLLS_MAX};
 use crate::peers::Peers;
 use crate::replicas::{RemoteReplicas, Replicas};
 use crate::types::{CommandKind, GroupTypes, Incarnation, LogCommand, ReplicaPlace, RequestId};
@@ -51,8 +51,8 @@ pub(crate) struct Requests<C: GroupTypes> {
     replicas: Arc<Replicas<C>>,
     sessions: ClientSessions,
     /// The last reported leader of each group.
-    hints: Mutex<HashMap<GroupId, ReplicaPlace>>,
-    reads: ReadIndexes,
+    leader_hints: Mutex<HashMap<GroupId, ReplicaPlace>>,
+    read_indexes: ReadIndexes,
     shared_reads: SharedReads,
     /// Limits long polls at other nodes, so that they leave call slots for other requests.
     long_poll_permits: Semaphore,
@@ -63,10 +63,10 @@ impl<C: GroupTypes> Requests<C> {
     pub(crate) fn new(peers: Arc<Peers<C>>, replicas: Arc<Replicas<C>>, incarnation: Incarnation) -> Self {
         Self {
             sessions: ClientSessions::new(peers.node(), incarnation),
-            hints: Mutex::default(),
-            reads: ReadIndexes::default(),
+            leader_hints: Mutex::default(),
+            read_indexes: ReadIndexes::default(),
             shared_reads: SharedReads::default(),
-            long_poll_permits: Semaphore::new(FOLLOWS_MAX),
+            long_poll_permits: Semaphore::new(LONG_POLLS_MAX),
             peers,
             replicas,
         }
@@ -94,7 +94,7 @@ impl<C: GroupTypes> Requests<C> {
 
 impl<C: GroupTypes> RemoteReplicas for Requests<C> {
     fn fetch_blob(&self, group: GroupId, index: LogIndex) -> BoxFuture<'_, Result<Bytes, ReadError>> {
-        let timeout = Duration::from_millis(ATTEMPT_MS);
+        let timeout = Duration::from_millis(ATTEMPT_TIMEOUT_MS);
         Box::pin(self.fetch_blob(group, index, timeout))
     }
 

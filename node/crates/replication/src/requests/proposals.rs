@@ -21,7 +21,7 @@ use crate::transport::Class;
 use crate::types::{CommandKind, GroupTypes, LogCommand, RequestId, RequestOutcome};
 
 /// The reason why a group rejects commands that grow it.
-const NO_SPACE: &str = "most of its shelves are full";
+const NO_SPACE_REASON: &str = "most of its shelves are full";
 
 /// The result of all attempts at one request.
 enum RetryResult {
@@ -43,31 +43,31 @@ impl<C: GroupTypes> Requests<C> {
     ) -> RetryResult {
         let mut command = command.clone();
         let mut backoff = Backoff::new(command.request.counter ^ command.request.incarnation.random);
-        let mut may_be_done = false;
-        for number in 0.. {
+        let mut may_have_applied = false;
+        for attempt_number in 0.. {
             command.request = request();
             let frame = rpc::propose_request(group, &command, level);
             let reason = match self
-                .attempt(group, Class::Log, frame, number, deadline.attempt_timeout())
+                .attempt(group, Class::Log, frame, attempt_number, deadline.attempt_timeout())
                 .await
             {
-                Attempt::Answer(ReplyRow::Proposed { outcome, committed }, rest) => {
+                Attempt::Answer(ReplyRow::Proposed { outcome, committed }, body) => {
                     self.replicas.record_committed(group, committed);
-                    return RetryResult::RequestOutcome(outcome.with_reply(rest));
+                    return RetryResult::RequestOutcome(outcome.with_reply(body));
                 }
                 Attempt::Answer(..) => "the reply does not match the request".to_owned(),
                 Attempt::NotAccepted(reason) => reason,
-                Attempt::NoSpace if !may_be_done => return RetryResult::NoSpace,
-                Attempt::NoSpace => NO_SPACE.to_owned(),
+                Attempt::NoSpace if !may_have_applied => return RetryResult::NoSpace,
+                Attempt::NoSpace => NO_SPACE_REASON.to_owned(),
                 Attempt::Unknown(reason) => {
-                    may_be_done = true;
+                    may_have_applied = true;
                     backoff.reset();
                     reason
                 }
             };
-            tracing::debug!(%group, number, reason, "the group has not accepted the command yet");
+            tracing::debug!(%group, attempt_number, reason, "the group has not accepted the command yet");
             if deadline.is_expired() {
-                return if may_be_done {
+                return if may_have_applied {
                     RetryResult::Unknown(reason)
                 } else {
                     RetryResult::NotAccepted(reason)
@@ -80,20 +80,24 @@ impl<C: GroupTypes> Requests<C> {
 
     /// Opens this incarnation's session in the group. `Err` has the reason for a failure.
     async fn open_session(&self, group: GroupId, session: &ClientSession, deadline: Deadline<C>) -> Result<(), String> {
-        let _guard = C::timeout(deadline.remaining(), session.opening.lock())
+        let _guard = C::timeout(deadline.remaining(), session.open_lock.lock())
             .await
             .map_err(|_| "timed out waiting for the client session to open".to_owned())?;
         while !session.is_open() {
             let command = LogCommand::without_payload(CommandKind::OpenSession, session.open_request());
-            let opened = self.retry_proposal(group, &command, Level::FIRST, || session.open_request(), deadline);
-            match opened.await {
+            let open_result = self.retry_proposal(group, &command, Level::FIRST, || session.open_request(), deadline);
+            match open_result.await {
                 RetryResult::RequestOutcome(RequestOutcome::Nothing) => session.set_open(true),
-                RetryResult::RequestOutcome(RequestOutcome::NoSession(Some(known))) => session.supersede(known),
+                RetryResult::RequestOutcome(RequestOutcome::NoSession(Some(known_incarnation))) => {
+                    session.supersede(known_incarnation)
+                }
                 RetryResult::RequestOutcome(unexpected) => {
-                    return Err(format!("unexpected outcome when opening a client session: {unexpected}"));
+                    return Err(format!(
+                        "unexpected outcome when opening a client session: {unexpected}"
+                    ));
                 }
                 RetryResult::NotAccepted(reason) | RetryResult::Unknown(reason) => return Err(reason),
-                RetryResult::NoSpace => return Err(NO_SPACE.to_owned()),
+                RetryResult::NoSpace => return Err(NO_SPACE_REASON.to_owned()),
             }
         }
         Ok(())
@@ -108,8 +112,8 @@ impl<C: GroupTypes> Requests<C> {
     ) -> Result<Applied, ProposeError> {
         check_size(command.payload.len(), PAYLOAD_BYTES_MAX)?;
         check_size(command.blob.as_ref().map_or(0, Bytes::len), BLOB_BYTES_MAX)?;
-        let end = Deadline::after(timeout);
-        let deadline = end.earlier_by((timeout / 4).min(Duration::from_millis(SETTLE_MS_MAX)));
+        let final_deadline = Deadline::after(timeout);
+        let deadline = final_deadline.earlier_by((timeout / 4).min(Duration::from_millis(SETTLE_MS_MAX)));
         let session = self.sessions.for_group(group);
         loop {
             if !session.is_open()
@@ -117,15 +121,16 @@ impl<C: GroupTypes> Requests<C> {
             {
                 return Err(ProposeError::NotDone { group, reason });
             }
-            let ticket = session.begin();
+            let pending_request = session.begin();
             let entry = LogCommand {
                 blob_len: command.blob.as_deref().map(rpc::len_u32),
                 payload: command.payload.clone(),
                 blob: command.blob.clone(),
-                ..LogCommand::without_payload(CommandKind::App, ticket.request())
+                ..LogCommand::without_payload(CommandKind::App, pending_request.request())
             };
-            let settled = self.retry_proposal(group, &entry, command.level, || ticket.request(), deadline);
-            match settled.await {
+            let retry_result =
+                self.retry_proposal(group, &entry, command.level, || pending_request.request(), deadline);
+            match retry_result.await {
                 RetryResult::RequestOutcome(RequestOutcome::Reply { index, reply }) => {
                     return Ok(Applied { index, reply });
                 }
@@ -136,13 +141,15 @@ impl<C: GroupTypes> Requests<C> {
                 // An earlier attempt may have taken effect before the other process opened its session.
                 RetryResult::RequestOutcome(RequestOutcome::Stale) => {
                     tracing::warn!(%group, "another process has run under the name of this node, will reopen the session");
-                    ticket.mark_superseded();
+                    pending_request.mark_superseded();
                     return Err(uncertain_outcome(group, &RequestOutcome::Stale));
                 }
                 RetryResult::RequestOutcome(outcome) => return Err(uncertain_outcome(group, &outcome)),
                 RetryResult::NotAccepted(reason) => return Err(ProposeError::NotDone { group, reason }),
                 RetryResult::NoSpace => return Err(ProposeError::NoSpace { group }),
-                RetryResult::Unknown(reason) => return Box::pin(self.settle(group, &ticket, reason, end)).await,
+                RetryResult::Unknown(reason) => {
+                    return Box::pin(self.settle(group, &pending_request, reason, final_deadline)).await;
+                }
             }
         }
     }
@@ -150,27 +157,27 @@ impl<C: GroupTypes> Requests<C> {
     /// Commits a no-op entry. Returns whether it succeeded.
     pub(crate) async fn propose_noop(&self, group: GroupId, timeout: Duration) -> bool {
         let command = self.noop_command();
-        let settled = self.retry_proposal(
+        let retry_result = self.retry_proposal(
             group,
             &command,
             Level::FIRST,
             || command.request,
             Deadline::after(timeout),
         );
-        matches!(settled.await, RetryResult::RequestOutcome(_))
+        matches!(retry_result.await, RetryResult::RequestOutcome(_))
     }
 
     /// Finds the outcome of an unanswered request, or cancels it so that it never takes effect.
     async fn settle(
         &self,
         group: GroupId,
-        ticket: &PendingRequest,
+        pending_request: &PendingRequest,
         reason: String,
-        end: Deadline<C>,
+        deadline: Deadline<C>,
     ) -> Result<Applied, ProposeError> {
-        let cancel = LogCommand::without_payload(CommandKind::Cancel, ticket.request());
-        let settled = self.retry_proposal(group, &cancel, Level::FIRST, || ticket.request(), end);
-        match settled.await {
+        let cancel = LogCommand::without_payload(CommandKind::Cancel, pending_request.request());
+        let retry_result = self.retry_proposal(group, &cancel, Level::FIRST, || pending_request.request(), deadline);
+        match retry_result.await {
             RetryResult::RequestOutcome(RequestOutcome::Reply { index, reply }) => Ok(Applied { index, reply }),
             RetryResult::RequestOutcome(RequestOutcome::Cancelled) => Err(ProposeError::NotDone { group, reason }),
             RetryResult::RequestOutcome(_)

@@ -10,7 +10,7 @@ use shelf::ShelfError;
 use super::Requests;
 use super::routing::Attempt;
 use crate::api::{QueryReply, ReadError, Token};
-use crate::limits::{LOCAL_READ_MS, LOCAL_WAIT_MS};
+use crate::limits::{LOCAL_READ_TIMEOUT_MS, LOCAL_WAIT_MS};
 use crate::peers::{Backoff, Deadline};
 use crate::replicas::Replica;
 use crate::rpc::{self, ReplyRow, RequestRow};
@@ -27,7 +27,7 @@ impl<C: GroupTypes> Requests<C> {
         deadline: Deadline<C>,
     ) -> Result<QueryReply, ReadError> {
         let mut backoff = Backoff::new(at_least.0);
-        for number in 0.. {
+        for attempt_number in 0.. {
             if let Some(reply) = self
                 .query_local(group, at_least, request.clone(), deadline.remaining())
                 .await
@@ -36,13 +36,13 @@ impl<C: GroupTypes> Requests<C> {
             }
             let row = RequestRow::Query {
                 group,
-                at_least: at_least.0,
-                within_ms: millis(deadline.remaining()),
+                min_index: at_least.0,
+                timeout_ms: millis(deadline.remaining()),
             };
             let frame = rpc::write_request(&row, &request);
             // A long deadline implies a slow query, such as the check of a large account.
             let timeout = deadline.attempt_timeout().max(deadline.remaining() / 2);
-            let reason = match Box::pin(self.attempt(group, Class::Log, frame, number, timeout)).await {
+            let reason = match Box::pin(self.attempt(group, Class::Log, frame, attempt_number, timeout)).await {
                 Attempt::Answer(ReplyRow::Answer { index }, reply) => {
                     let token = Token(index);
                     return Ok(QueryReply { token, reply });
@@ -91,12 +91,14 @@ impl<C: GroupTypes> Requests<C> {
     pub(super) async fn with_local_timeout<T: Send>(
         &self,
         place: ReplicaPlace,
-        reading: impl Future<Output = T> + Send,
+        read_future: impl Future<Output = T> + Send,
     ) -> Option<T> {
         if self.peers.health().is_bad(place) {
             return None;
         }
-        C::timeout(Duration::from_millis(LOCAL_READ_MS), reading).await.ok()
+        C::timeout(Duration::from_millis(LOCAL_READ_TIMEOUT_MS), read_future)
+            .await
+            .ok()
     }
 }
 

@@ -14,7 +14,7 @@ use super::Requests;
 use super::rounds::Rounds;
 use super::routing::Attempt;
 use crate::api::{ReadError, Token};
-use crate::limits::ATTEMPT_MS;
+use crate::limits::ATTEMPT_TIMEOUT_MS;
 use crate::peers::{Backoff, Deadline};
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
@@ -28,16 +28,19 @@ pub(super) type ReadIndexes = Rounds<GroupId, Waiter>;
 impl<C: GroupTypes> Requests<C> {
     /// See [`crate::GroupClient::read_index`].
     pub(crate) async fn read_index(self: &Arc<Self>, group: GroupId, timeout: Duration) -> Result<Token, ReadError> {
-        let local = self.replicas.of_group(group);
-        if let Some(token) = local.iter().find_map(|replica| replica.sole_voter_read_index()) {
+        let local_replicas = self.replicas.of_group(group);
+        if let Some(token) = local_replicas
+            .iter()
+            .find_map(|replica| replica.sole_voter_read_index())
+        {
             return Ok(token);
         }
         let deadline = Deadline::<C>::after(timeout);
-        if let Some(token) = self.shared_read(group, &local, timeout).await {
+        if let Some(token) = self.shared_read(group, &local_replicas, timeout).await {
             return Ok(token);
         }
         let (waiter, answer) = oneshot::channel();
-        if self.reads.join(group, waiter) {
+        if self.read_indexes.join(group, waiter) {
             drop(C::spawn(run_rounds(self.clone(), group)));
         }
         match C::timeout(deadline.remaining(), answer).await {
@@ -49,11 +52,11 @@ impl<C: GroupTypes> Requests<C> {
 
     async fn request_read_index(&self, group: GroupId, deadline: Deadline<C>) -> Result<Token, ReadError> {
         let mut backoff = Backoff::new(u64::from(group.0));
-        for number in 0.. {
+        for attempt_number in 0.. {
             let votes = self.vote_rows(group);
             let frame = rpc::write_request(&RequestRow::ReadIndex { group, votes }, &[]);
             let reason = match self
-                .attempt(group, Class::Vote, frame, number, deadline.attempt_timeout())
+                .attempt(group, Class::Vote, frame, attempt_number, deadline.attempt_timeout())
                 .await
             {
                 Attempt::Answer(ReplyRow::At { index, committed }, _) => {
@@ -79,14 +82,14 @@ fn unavailable(group: GroupId, reason: &str) -> ReadError {
 
 async fn run_rounds<C: GroupTypes>(requests: Arc<Requests<C>>, group: GroupId) {
     loop {
-        let waiting = requests.reads.begin(group, usize::MAX);
-        if waiting.is_empty() {
+        let waiters = requests.read_indexes.begin(group, usize::MAX);
+        if waiters.is_empty() {
             return;
         }
         let answer = requests
-            .request_read_index(group, Deadline::after(Duration::from_millis(ATTEMPT_MS)))
+            .request_read_index(group, Deadline::after(Duration::from_millis(ATTEMPT_TIMEOUT_MS)))
             .await;
-        for waiter in waiting {
+        for waiter in waiters {
             // The caller may have stopped waiting.
             let _ = waiter.send(answer.clone());
         }

@@ -27,22 +27,22 @@ impl<C: GroupTypes> Requests<C> {
     pub(super) fn likely_leader(&self, group: GroupId, attempt: usize) -> Option<ReplicaPlace> {
         let health = self.peers.health().clone();
         let hint = self
-            .hints
+            .leader_hints
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
             .get(&group)
             .copied();
-        let known = hint
+        let known_leader = hint
             .or_else(|| self.replicas.known_leader(group))
             .filter(|place| !health.is_bad(*place));
-        if known.is_some() {
-            return known;
+        if known_leader.is_some() {
+            return known_leader;
         }
         // Only the directory records where groups have moved, so try any node to find the directory itself.
         if group == GroupId::SYSTEM
             && attempt % 2 == 1
             && self.replicas.of_group(group).is_empty()
-            && let Some(node) = self.peers.next_other()
+            && let Some(node) = self.peers.next_live_node()
         {
             return Some(ReplicaPlace {
                 node,
@@ -50,13 +50,13 @@ impl<C: GroupTypes> Requests<C> {
             });
         }
         let members = self.replicas.members(group);
-        let healthy: Vec<_> = members.iter().filter(|(_, place)| !health.is_bad(*place)).collect();
-        let (_, place) = healthy.get(attempt % healthy.len().max(1))?;
+        let healthy_members: Vec<_> = members.iter().filter(|(_, place)| !health.is_bad(*place)).collect();
+        let (_, place) = healthy_members.get(attempt % healthy_members.len().max(1))?;
         Some(*place)
     }
 
     pub(super) fn set_hint(&self, group: GroupId, leader: Option<ReplicaPlace>) {
-        let mut hints = self.hints.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut hints = self.leader_hints.lock().unwrap_or_else(PoisonError::into_inner);
         match leader {
             Some(place) => hints.insert(group, place),
             None => hints.remove(&group),
@@ -95,12 +95,14 @@ impl<C: GroupTypes> Requests<C> {
             }
             Ok((ReplyRow::Refused { reason }, _)) => Attempt::NotAccepted(reason),
             Ok((ReplyRow::NoSpace, _)) => Attempt::NoSpace,
-            Ok((ReplyRow::Newer { upto }, _)) => Attempt::NotAccepted(format!("the group accepts only levels up to {upto}")),
+            Ok((ReplyRow::Newer { max_level: upto }, _)) => {
+                Attempt::NotAccepted(format!("the group accepts only levels up to {upto}"))
+            }
             Ok((ReplyRow::Unsettled { reason }, _)) => {
                 self.set_hint(group, None);
                 Attempt::Unknown(reason)
             }
-            Ok((row, rest)) => Attempt::Answer(row, rest),
+            Ok((row, body)) => Attempt::Answer(row, body),
             Err(error) => Attempt::Unknown(error.to_string()),
         }
     }

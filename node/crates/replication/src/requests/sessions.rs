@@ -16,7 +16,7 @@ use crate::types::{Incarnation, RequestId};
 struct State {
     incarnation: Incarnation,
     is_open: bool,
-    next: u64,
+    next_counter: u64,
     in_flight: BTreeSet<u64>,
 }
 
@@ -25,7 +25,7 @@ pub(crate) struct ClientSession {
     node: NodeId,
     state: Mutex<State>,
     /// Held by the task that opens the session, so that other tasks wait for it.
-    pub(super) opening: tokio::sync::Mutex<()>,
+    pub(super) open_lock: tokio::sync::Mutex<()>,
 }
 
 impl ClientSession {
@@ -33,13 +33,13 @@ impl ClientSession {
         let state = State {
             incarnation,
             is_open: false,
-            next: 1,
+            next_counter: 1,
             in_flight: BTreeSet::new(),
         };
         Self {
             node,
             state: Mutex::new(state),
-            opening: tokio::sync::Mutex::new(()),
+            open_lock: tokio::sync::Mutex::new(()),
         }
     }
 
@@ -67,18 +67,18 @@ impl ClientSession {
     }
 
     /// Raises the incarnation above `known_incarnation`, which the group has stored. Call it only while the session is not open.
-    pub(crate) fn supersede(&self, known: Incarnation) {
+    pub(crate) fn supersede(&self, known_incarnation: Incarnation) {
         let mut state = self.lock();
-        if state.incarnation <= known {
-            state.incarnation.started_ms = known.started_ms.saturating_add(1);
+        if state.incarnation <= known_incarnation {
+            state.incarnation.started_ms = known_incarnation.started_ms.saturating_add(1);
         }
     }
 
     /// Starts a new request.
     pub(crate) fn begin(self: &Arc<Self>) -> PendingRequest {
         let mut state = self.lock();
-        let (incarnation, counter) = (state.incarnation, state.next);
-        state.next += 1;
+        let (incarnation, counter) = (state.incarnation, state.next_counter);
+        state.next_counter += 1;
         state.in_flight.insert(counter);
         drop(state);
         PendingRequest {
@@ -141,8 +141,8 @@ impl ClientSessions {
 
     pub(crate) fn for_group(&self, group: GroupId) -> Arc<ClientSession> {
         let mut sessions = self.sessions.lock().unwrap_or_else(PoisonError::into_inner);
-        let new = || Arc::new(ClientSession::new(self.node, self.incarnation));
-        sessions.entry(group).or_insert_with(new).clone()
+        let new_session = || Arc::new(ClientSession::new(self.node, self.incarnation));
+        sessions.entry(group).or_insert_with(new_session).clone()
     }
 }
 
@@ -151,7 +151,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn acked_below_never_passes_a_request_under_way() {
+    fn acked_below_never_passes_a_request_in_flight() {
         let sessions = ClientSessions::new(NodeId([1; 16]), Incarnation::default());
         let session = sessions.for_group(GroupId(1));
         let (first, second) = (session.begin(), session.begin());
@@ -168,8 +168,8 @@ mod tests {
     fn request_keeps_its_id_when_the_session_is_reopened() {
         let session = ClientSessions::new(NodeId([1; 16]), Incarnation::default()).for_group(GroupId(1));
         session.set_open(true);
-        let (first, late) = (session.begin(), session.begin());
-        let name = late.request();
+        let (first, late_request) = (session.begin(), session.begin());
+        let request_id = late_request.request();
         first.mark_superseded();
         assert!(!session.is_open());
         session.supersede(Incarnation {
@@ -177,8 +177,8 @@ mod tests {
             random: 1,
         });
         session.set_open(true);
-        assert_eq!(late.request(), name);
-        late.mark_superseded();
+        assert_eq!(late_request.request(), request_id);
+        late_request.mark_superseded();
         assert!(session.is_open());
     }
 

@@ -22,7 +22,7 @@ use tokio::sync::oneshot;
 use super::Requests;
 use super::rounds::Rounds;
 use crate::api::Token;
-use crate::limits::{CONFIRM_WITHIN_MS, GROUPS_PER_FRAME_MAX, SHARED_READ_MS};
+use crate::limits::{CONFIRM_TIMEOUT_MS, GROUPS_PER_FRAME_MAX, SHARED_READ_TIMEOUT_MS};
 use crate::record::{LogIdRow, VoteRow};
 use crate::replicas::Replica;
 use crate::rpc::{self, ConfirmedRow, ReplyRow, RequestRow};
@@ -39,10 +39,10 @@ impl<C: GroupTypes> Requests<C> {
     pub(super) async fn shared_read(
         self: &Arc<Self>,
         group: GroupId,
-        local: &[Arc<Replica<C>>],
+        local_replicas: &[Arc<Replica<C>>],
         timeout: Duration,
     ) -> Option<Token> {
-        let partner = local.iter().find_map(|replica| self.partner_of(replica))?;
+        let partner = local_replicas.iter().find_map(|replica| self.partner_of(replica))?;
         let read = async {
             if partner == self.peers.node() {
                 return self.confirm(group, Vec::new()).await;
@@ -57,7 +57,7 @@ impl<C: GroupTypes> Requests<C> {
                 None => self.confirm(group, answer.votes).await,
             }
         };
-        let timeout = timeout.min(Duration::from_millis(SHARED_READ_MS));
+        let timeout = timeout.min(Duration::from_millis(SHARED_READ_TIMEOUT_MS));
         let committed = C::timeout(timeout, read).await.ok()??;
         self.replicas.record_committed(group, Some((&committed).into()));
         Some(Token(committed.index))
@@ -65,36 +65,36 @@ impl<C: GroupTypes> Requests<C> {
 
     /// The nearest node that, together with this node, has the group's leader and a majority. That may be this node itself.
     fn partner_of(&self, replica: &Replica<C>) -> Option<NodeId> {
-        let (this, (_, leader)) = (self.peers.node(), replica.leader()?);
+        let (local_node, (_, leader)) = (self.peers.node(), replica.leader()?);
         let members = replica.members();
         let health = self.peers.health();
         if replica.machine().level() < Level::SHARED_FRAMES || health.is_bad(leader) {
             return None;
         }
-        let suffices = |other: &NodeId| {
-            let is_of_pair = |node| node == this || node == *other;
+        let forms_majority = |other: &NodeId| {
+            let is_in_pair = |node| node == local_node || node == *other;
             let voters = members.iter();
-            let voters = voters.map(|(_, place, votes)| (*votes, is_of_pair(place.node) && !health.is_bad(*place)));
-            is_of_pair(leader.node) && self.peers.is_near(*other) && is_majority(voters)
+            let voters = voters.map(|(_, place, votes)| (*votes, is_in_pair(place.node) && !health.is_bad(*place)));
+            is_in_pair(leader.node) && self.peers.has_low_latency(*other) && is_majority(voters)
         };
         let nodes = members.iter().map(|(_, place, _)| place.node);
         nodes
-            .filter(suffices)
-            .min_by_key(|node| (*node != this, self.peers.round_trip(*node)))
+            .filter(forms_majority)
+            .min_by_key(|node| (*node != local_node, self.peers.round_trip(*node)))
     }
 
     async fn exchange_with(self: Arc<Self>, node: NodeId) {
-        let timeout = Duration::from_millis(SHARED_READ_MS);
+        let timeout = Duration::from_millis(SHARED_READ_TIMEOUT_MS);
         loop {
-            let mut waiting = self.shared_reads.begin(node, GROUPS_PER_FRAME_MAX);
-            if waiting.is_empty() {
+            let mut waiters = self.shared_reads.begin(node, GROUPS_PER_FRAME_MAX);
+            if waiters.is_empty() {
                 return;
             }
-            waiting.retain(|(_, waiter)| !waiter.is_closed());
-            if waiting.is_empty() {
+            waiters.retain(|(_, waiter)| !waiter.is_closed());
+            if waiters.is_empty() {
                 continue;
             }
-            let groups = waiting
+            let groups = waiters
                 .iter()
                 .map(|(group, _)| (*group, self.vote_rows(*group)))
                 .collect();
@@ -102,7 +102,7 @@ impl<C: GroupTypes> Requests<C> {
             if let Ok(reply) = self.peers.call(node, Class::Vote, frame, timeout).await
                 && let Ok((ReplyRow::Confirmed { groups }, _)) = rpc::read_reply(&reply)
             {
-                for ((_, waiter), answer) in waiting.into_iter().zip(groups) {
+                for ((_, waiter), answer) in waiters.into_iter().zip(groups) {
                     // A caller that gave up needs no answer.
                     let _ = waiter.send(answer);
                 }
@@ -112,8 +112,12 @@ impl<C: GroupTypes> Requests<C> {
 
     /// Answers an exchange. A stuck leader is skipped.
     pub(crate) async fn answer_confirm(&self, groups: Vec<(GroupId, VoteRows)>) -> Bytes {
-        let answers = groups.into_iter().map(|(group, theirs)| async move {
-            let committed = C::timeout(Duration::from_millis(CONFIRM_WITHIN_MS), self.confirm(group, theirs)).await;
+        let answers = groups.into_iter().map(|(group, peer_votes)| async move {
+            let committed = C::timeout(
+                Duration::from_millis(CONFIRM_TIMEOUT_MS),
+                self.confirm(group, peer_votes),
+            )
+            .await;
             ConfirmedRow {
                 votes: self.vote_rows(group),
                 committed: committed.ok().flatten().as_ref().map(LogIdRow::from),
@@ -124,10 +128,10 @@ impl<C: GroupTypes> Requests<C> {
     }
 
     /// The committed log id, if a local replica leads the group and `peer_votes` and the local votes confirm its leadership.
-    async fn confirm(&self, group: GroupId, theirs: VoteRows) -> Option<LogId> {
+    async fn confirm(&self, group: GroupId, peer_votes: VoteRows) -> Option<LogId> {
         let leader = self.replicas.leader_of(group)?;
         let mut votes = self.replicas.last_votes(group);
-        votes.extend(theirs.into_iter().map(|(id, vote)| (id, vote.into())));
+        votes.extend(peer_votes.into_iter().map(|(id, vote)| (id, vote.into())));
         leader.confirm(votes).await
     }
 

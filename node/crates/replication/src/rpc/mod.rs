@@ -21,16 +21,16 @@ use crate::types::{Entry, GroupTypes, LogCommand, LogId, RequestOutcome};
 
 pub(crate) use self::rows::{AppendRow, ConfirmedRow, OutcomeRow, ReplyRow, RequestRow, SeenRow};
 
-pub(crate) fn write_request(row: &RequestRow, rest: &[u8]) -> Bytes {
-    encode_record(row, rest)
+pub(crate) fn write_request(row: &RequestRow, body: &[u8]) -> Bytes {
+    encode_record(row, body)
 }
 
 pub(crate) fn read_request(frame: &Bytes) -> Result<(RequestRow, Bytes), RecordError> {
     decode_record("request", frame)
 }
 
-pub(crate) fn write_reply(row: &ReplyRow, rest: &[u8]) -> Bytes {
-    encode_record(row, rest)
+pub(crate) fn write_reply(row: &ReplyRow, body: &[u8]) -> Bytes {
+    encode_record(row, body)
 }
 
 pub(crate) fn read_reply(frame: &Bytes) -> Result<(ReplyRow, Bytes), RecordError> {
@@ -45,7 +45,7 @@ pub(crate) fn refused(reason: impl ToString) -> Bytes {
 
 /// The reply for a request that had no effect because its level is above `upto`.
 pub(crate) fn too_new_reply(upto: Level) -> Bytes {
-    write_reply(&ReplyRow::Newer { upto }, &[])
+    write_reply(&ReplyRow::Newer { max_level: upto }, &[])
 }
 
 /// The reply for a request to a replica that does not run on this node.
@@ -106,11 +106,11 @@ pub(crate) fn append_request<C: GroupTypes>(
 }
 
 /// The entries that follow an `Append` row.
-pub(crate) fn append_entries(lengths: &[(u32, u32)], mut rest: Bytes) -> Result<Vec<Entry>, RecordError> {
+pub(crate) fn append_entries(lengths: &[(u32, u32)], mut body: Bytes) -> Result<Vec<Entry>, RecordError> {
     let mut entries = Vec::with_capacity(lengths.len());
     for (head_len, blob_len) in lengths {
-        let head = take(&mut rest, *head_len)?;
-        let blob = take(&mut rest, *blob_len)?;
+        let head = take(&mut body, *head_len)?;
+        let blob = take(&mut body, *blob_len)?;
         let mut entry = Entry::from_record(&head)?;
         if let EntryPayload::Normal(command) = &mut entry.payload {
             command.blob = command.blob_len.map(|_| blob);
@@ -120,19 +120,22 @@ pub(crate) fn append_entries(lengths: &[(u32, u32)], mut rest: Bytes) -> Result<
     Ok(entries)
 }
 
-pub(crate) fn take(rest: &mut Bytes, len: u32) -> Result<Bytes, RecordError> {
+pub(crate) fn take(body: &mut Bytes, len: u32) -> Result<Bytes, RecordError> {
     let len = usize::try_from(len).unwrap_or(usize::MAX);
-    if len > rest.len() {
-        return Err(RecordError::malformed("request", "the frame is shorter than its length fields say"));
+    if len > body.len() {
+        return Err(RecordError::malformed(
+            "request",
+            "the frame is shorter than its length fields say",
+        ));
     }
-    Ok(rest.split_to(len))
+    Ok(body.split_to(len))
 }
 
 pub(crate) fn append_reply<C: GroupTypes>(reply: &AppendEntriesResponse<C>) -> Bytes {
     let outcome = match reply {
         AppendEntriesResponse::Success => AppendRow::Success,
         AppendEntriesResponse::PartialSuccess(upto) => AppendRow::Partial {
-            upto: upto.as_ref().map(Into::into),
+            last_matching: upto.as_ref().map(Into::into),
         },
         AppendEntriesResponse::Conflict => AppendRow::Conflict,
         AppendEntriesResponse::HigherVote(vote) => AppendRow::HigherVote { vote: vote.into() },
@@ -155,15 +158,15 @@ pub(crate) fn shared_reply(replies: &[Bytes]) -> Bytes {
 }
 
 /// The frames that follow a `Shared` row of either kind.
-pub(crate) fn shared_parts(lengths: &[u32], mut rest: Bytes) -> Result<Vec<Bytes>, RecordError> {
-    lengths.iter().map(|len| take(&mut rest, *len)).collect()
+pub(crate) fn shared_parts(lengths: &[u32], mut body: Bytes) -> Result<Vec<Bytes>, RecordError> {
+    lengths.iter().map(|len| take(&mut body, *len)).collect()
 }
 
 impl<C: GroupTypes> From<AppendRow> for AppendEntriesResponse<C> {
     fn from(row: AppendRow) -> Self {
         match row {
             AppendRow::Success => Self::Success,
-            AppendRow::Partial { upto } => Self::PartialSuccess(upto.map(Into::into)),
+            AppendRow::Partial { last_matching: upto } => Self::PartialSuccess(upto.map(Into::into)),
             AppendRow::Conflict => Self::Conflict,
             AppendRow::HigherVote { vote } => Self::HigherVote(vote.into()),
         }
@@ -187,23 +190,28 @@ pub(crate) fn propose_request(group: GroupId, command: &LogCommand, level: Level
 pub(crate) fn proposed_parts(
     payload_len: u32,
     blob_len: Option<u32>,
-    mut rest: Bytes,
+    mut body: Bytes,
 ) -> Result<(Bytes, Option<Bytes>), RecordError> {
-    let payload = take(&mut rest, payload_len)?;
-    let blob = blob_len.map(|len| take(&mut rest, len)).transpose()?;
+    let payload = take(&mut body, payload_len)?;
+    let blob = blob_len.map(|len| take(&mut body, len)).transpose()?;
     Ok((payload, blob))
 }
 
 pub(crate) fn outcome_reply(outcome: &RequestOutcome, committed: &LogId) -> Bytes {
-    let (outcome, rest): (_, &[u8]) = match outcome {
+    let (outcome, body): (_, &[u8]) = match outcome {
         RequestOutcome::Nothing => (OutcomeRow::Nothing, &[]),
         RequestOutcome::Reply { index, reply } => (OutcomeRow::Reply { index: *index }, reply),
         RequestOutcome::Cancelled => (OutcomeRow::Cancelled, &[]),
         RequestOutcome::Stale => (OutcomeRow::Stale, &[]),
-        RequestOutcome::NoSession(known) => (OutcomeRow::NoSession { known: *known }, &[]),
+        RequestOutcome::NoSession(incarnation) => (
+            OutcomeRow::NoSession {
+                known_incarnation: *incarnation,
+            },
+            &[],
+        ),
     };
     let committed = Some(committed.into());
-    write_reply(&ReplyRow::Proposed { outcome, committed }, rest)
+    write_reply(&ReplyRow::Proposed { outcome, committed }, body)
 }
 
 impl OutcomeRow {
@@ -213,7 +221,9 @@ impl OutcomeRow {
             Self::Reply { index } => RequestOutcome::Reply { index, reply },
             Self::Cancelled => RequestOutcome::Cancelled,
             Self::Stale => RequestOutcome::Stale,
-            Self::NoSession { known } => RequestOutcome::NoSession(known),
+            Self::NoSession {
+                known_incarnation: incarnation,
+            } => RequestOutcome::NoSession(incarnation),
         }
     }
 }

@@ -84,9 +84,9 @@ pub(crate) enum RequestRow {
         #[n(0)]
         group: GroupId,
         #[n(1)]
-        at_least: u64,
+        min_index: u64,
         #[n(2)]
-        within_ms: u64,
+        timeout_ms: u64,
     },
     /// Requests the stored record of a blob.
     #[n(6)]
@@ -102,13 +102,13 @@ pub(crate) enum RequestRow {
         #[n(1)]
         topic: u64,
         #[n(2)]
-        within_ms: u64,
+        timeout_ms: u64,
     },
     /// Requests a replica's last entry and vote, for choosing a new leader.
     #[n(8)]
     LogEnd {
         #[n(0)]
-        of: ReplicaId,
+        replica: ReplicaId,
     },
     /// Rows of the snapshot that ends at `last`. Keys and values follow, in order, with these lengths.
     #[n(9)]
@@ -122,14 +122,14 @@ pub(crate) enum RequestRow {
         /// This is not the first page, so it is valid only if the earlier pages are staged.
         #[n(3)]
         #[cbor(default)]
-        continues: bool,
+        is_continuation: bool,
         /// The level of the state, on the first page.
         #[n(4)]
         mark: Option<LevelMark>,
     },
     /// Asks which blobs of the staged rows, at or above `from`, are missing.
     #[n(10)]
-    SnapshotLacks {
+    SnapshotMissingBlobs {
         #[n(0)]
         to: ReplicaId,
         #[n(1)]
@@ -188,7 +188,7 @@ pub(crate) enum RequestRow {
     #[n(14)]
     Seen {
         #[n(0)]
-        of: Vec<ReplicaId>,
+        replicas: Vec<ReplicaId>,
         /// The replicas are already running, so the request only asks whether they are retired.
         #[n(1)]
         #[cbor(default)]
@@ -208,7 +208,7 @@ pub(crate) enum RequestRow {
     #[n(15)]
     Digest {
         #[n(0)]
-        of: ReplicaId,
+        replica: ReplicaId,
         #[n(1)]
         index: LogIndex,
     },
@@ -222,7 +222,7 @@ pub(crate) enum RequestRow {
     #[n(19)]
     Admit {
         #[n(0)]
-        of: ReplicaId,
+        replica: ReplicaId,
         #[n(1)]
         mark: LevelMark,
     },
@@ -238,7 +238,7 @@ pub(crate) enum RequestRow {
     RollCall {
         /// Followers, each with the last entry of its leader.
         #[n(0)]
-        of: Vec<(ReplicaId, LogIdRow)>,
+        followers: Vec<(ReplicaId, LogIdRow)>,
     },
 }
 
@@ -329,7 +329,7 @@ pub(crate) enum ReplyRow {
     },
     /// The missing blobs, and the start of the next page.
     #[n(11)]
-    Lacks {
+    MissingBlobs {
         #[n(0)]
         blobs: Vec<LogIndex>,
         #[n(1)]
@@ -355,7 +355,7 @@ pub(crate) enum ReplyRow {
         #[n(1)]
         #[cbor(default)]
         retired: Vec<ReplicaId>,
-        /// The recovery time of the directory that lists the retired replicas. See [`crate::GivenUpReplicas::recovered_ms`].
+        /// The recovery time of the directory that lists the retired replicas. See [`crate::DirectoryRetiredReplicas::recovered_ms`].
         #[n(2)]
         #[cbor(default)]
         recovered_ms: u64,
@@ -398,7 +398,7 @@ pub(crate) enum ReplyRow {
     #[n(19)]
     Newer {
         #[n(0)]
-        upto: Level,
+        max_level: Level,
     },
     /// Reply to [`RequestRow::Confirm`].
     #[n(20)]
@@ -412,7 +412,7 @@ pub(crate) enum ReplyRow {
     Present {
         /// One flag per follower, in the order of the request.
         #[n(0)]
-        each: Vec<bool>,
+        is_present: Vec<bool>,
     },
     /// The receiver does not know whether the request took effect.
     #[n(10)]
@@ -441,7 +441,7 @@ pub(crate) enum AppendRow {
     #[n(1)]
     Partial {
         #[n(0)]
-        upto: Option<LogIdRow>,
+        last_matching: Option<LogIdRow>,
     },
     #[n(2)]
     Conflict,
@@ -469,6 +469,6 @@ pub(crate) enum OutcomeRow {
     #[n(4)]
     NoSession {
         #[n(0)]
-        known: Option<Incarnation>,
+        known_incarnation: Option<Incarnation>,
     },
 }

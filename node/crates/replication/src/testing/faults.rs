@@ -41,12 +41,12 @@ pub enum Fault {
     /// Blobs do not exist.
     BlobsGone {
         /// The number of reads that succeed first.
-        after: usize,
+        good_reads: usize,
     },
     /// Blobs are damaged in all replicas.
     BlobsDamaged {
         /// The number of reads that succeed first.
-        after: usize,
+        good_reads: usize,
     },
     /// This one blob is damaged in all replicas.
     BlobDamaged(LogIndex),
@@ -84,7 +84,7 @@ pub struct FaultyGroups<G> {
     inner: G,
     groups: Mutex<BTreeMap<GroupId, Group>>,
     total: Mutex<Counts>,
-    released: Semaphore,
+    release_permits: Semaphore,
 }
 
 impl<G: GroupClient> FaultyGroups<G> {
@@ -94,7 +94,7 @@ impl<G: GroupClient> FaultyGroups<G> {
             inner,
             groups: Mutex::default(),
             total: Mutex::default(),
-            released: Semaphore::new(0),
+            release_permits: Semaphore::new(0),
         }
     }
 
@@ -105,7 +105,7 @@ impl<G: GroupClient> FaultyGroups<G> {
 
     /// Injects this fault into all further calls to a group. `None` clears it.
     pub fn set(&self, group: GroupId, fault: impl Into<Option<Fault>>) {
-        self.with(group, |group| group.persistent = fault.into());
+        self.with_group(group, |group| group.persistent = fault.into());
     }
 
     /// Like `set`, for every mail group.
@@ -117,12 +117,12 @@ impl<G: GroupClient> FaultyGroups<G> {
 
     /// Injects these faults into a group's next proposals, one each. `None` lets one succeed. They take precedence over a
     /// persistent fault.
-    pub fn plan(&self, group: GroupId, faults: impl IntoIterator<Item = Option<Fault>>) {
-        self.with(group, |group| group.queued.extend(faults));
+    pub fn queue_faults(&self, group: GroupId, faults: impl IntoIterator<Item = Option<Fault>>) {
+        self.with_group(group, |group| group.queued.extend(faults));
     }
 
     /// Clears all faults, persistent and queued. A call that hangs or is held keeps waiting.
-    pub fn heal(&self) {
+    pub fn clear_faults(&self) {
         for group in lock(&self.groups).values_mut() {
             group.persistent = None;
             group.queued.clear();
@@ -131,12 +131,12 @@ impl<G: GroupClient> FaultyGroups<G> {
 
     /// Lets one held proposal continue.
     pub fn release_one(&self) {
-        self.released.add_permits(1);
+        self.release_permits.add_permits(1);
     }
 
     /// The calls to one group.
     pub fn counts(&self, group: GroupId) -> Counts {
-        self.with(group, |group| group.counts)
+        self.with_group(group, |group| group.counts)
     }
 
     /// The calls to all groups.
@@ -144,16 +144,16 @@ impl<G: GroupClient> FaultyGroups<G> {
         *lock(&self.total)
     }
 
-    fn with<T>(&self, group: GroupId, visit: impl FnOnce(&mut Group) -> T) -> T {
+    fn with_group<T>(&self, group: GroupId, visit: impl FnOnce(&mut Group) -> T) -> T {
         visit(lock(&self.groups).entry(group).or_default())
     }
 
     fn persistent_fault(&self, group: GroupId) -> Option<Fault> {
-        self.with(group, |group| group.persistent)
+        self.with_group(group, |group| group.persistent)
     }
 
     fn count(&self, group: GroupId, count: impl Fn(&mut Counts)) {
-        self.with(group, |group| count(&mut group.counts));
+        self.with_group(group, |group| count(&mut group.counts));
         count(&mut lock(&self.total));
     }
 
@@ -192,7 +192,7 @@ impl<G: GroupClient> GroupClient for FaultyGroups<G> {
         timeout: Duration,
     ) -> BoxFuture<'_, Result<Applied, ProposeError>> {
         Box::pin(async move {
-            let fault = self.with(group, |group| group.queued.pop_front().unwrap_or(group.persistent));
+            let fault = self.with_group(group, |group| group.queued.pop_front().unwrap_or(group.persistent));
             // As on a network, other tasks run before the proposal arrives.
             for _ in 0..if fault == Some(Fault::Slow) { 9 } else { 1 } {
                 tokio::task::yield_now().await;
@@ -215,7 +215,11 @@ impl<G: GroupClient> GroupClient for FaultyGroups<G> {
                 }
                 Some(Fault::Held) => {
                     self.count(group, |counts| counts.held += 1);
-                    self.released.acquire().await.expect("the semaphore is never closed").forget();
+                    self.release_permits
+                        .acquire()
+                        .await
+                        .expect("the semaphore is never closed")
+                        .forget();
                     self.forward_proposal(group, command, timeout).await
                 }
                 _ => self.forward_proposal(group, command, timeout).await,
@@ -249,11 +253,11 @@ impl<G: GroupClient> GroupClient for FaultyGroups<G> {
     }
 
     fn read_blob(&self, id: BlobId, timeout: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
-        let error = self.with(id.group, |group| match group.persistent.as_mut()? {
-            Fault::BlobsGone { after: 0 } => Some(ReadError::NoSuchBlob(id)),
-            Fault::BlobsDamaged { after: 0 } => Some(ReadError::Damaged(id)),
+        let error = self.with_group(id.group, |group| match group.persistent.as_mut()? {
+            Fault::BlobsGone { good_reads: 0 } => Some(ReadError::NoSuchBlob(id)),
+            Fault::BlobsDamaged { good_reads: 0 } => Some(ReadError::Damaged(id)),
             Fault::BlobDamaged(index) if *index == id.index => Some(ReadError::Damaged(id)),
-            Fault::BlobsGone { after } | Fault::BlobsDamaged { after } => {
+            Fault::BlobsGone { good_reads: after } | Fault::BlobsDamaged { good_reads: after } => {
                 *after -= 1;
                 None
             }

@@ -26,7 +26,7 @@ pub struct MemoryGroups<M> {
 struct Group<M> {
     replica: MemoryReplica<M>,
     /// The state of the local replica, while it lags behind the group.
-    frozen: Option<(Token, StateView)>,
+    frozen_state: Option<(Token, StateView)>,
     /// The subscribers and their topics.
     subscribers: Vec<(u64, Sender<FeedEvent>)>,
 }
@@ -36,7 +36,7 @@ impl<M: StateMachine> MemoryGroups<M> {
     pub fn new(replicas: impl IntoIterator<Item = MemoryReplica<M>>) -> Self {
         let groups = replicas.into_iter().map(|replica| Group {
             replica,
-            frozen: None,
+            frozen_state: None,
             subscribers: Vec::new(),
         });
         Self {
@@ -52,12 +52,12 @@ impl<M: StateMachine> MemoryGroups<M> {
     /// Freezes the state that queries see, unless a query's token requires a later state.
     pub fn freeze_local_replica(&self, group: GroupId) {
         let mut group = self.group(group);
-        group.frozen = Some((Token(group.replica.applied), group.replica.view()));
+        group.frozen_state = Some((Token(group.replica.applied), group.replica.view()));
     }
 
     /// All queries see the latest state again.
     pub fn thaw_local_replica(&self, group: GroupId) {
-        self.group(group).frozen = None;
+        self.group(group).frozen_state = None;
     }
 
     fn group(&self, id: GroupId) -> MutexGuard<'_, Group<M>> {
@@ -93,7 +93,7 @@ impl<M: StateMachine> GroupClient for MemoryGroups<M> {
         _: Duration,
     ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
         let group = self.group(group);
-        let (token, view) = match &group.frozen {
+        let (token, view) = match &group.frozen_state {
             Some((token, view)) if *token >= at_least => (*token, view.clone()),
             _ => (Token(group.replica.applied), group.replica.view()),
         };
@@ -132,7 +132,7 @@ impl<M: StateMachine> GroupClient for MemoryGroups<M> {
 
     fn local_applied_index(&self, group: GroupId) -> Option<Token> {
         let group = self.group(group);
-        let frozen = group.frozen.as_ref().map(|(token, _)| *token);
+        let frozen = group.frozen_state.as_ref().map(|(token, _)| *token);
         frozen.or(Some(Token(group.replica.applied)))
     }
 }

@@ -96,7 +96,7 @@ impl<M: StateMachine> MemoryReplica<M> {
         let mut reply = Vec::new();
         for entry in entries {
             self.applied += 1;
-            let at = AppliedAt {
+            let applied_at = AppliedAt {
                 group: self.group,
                 index: LogIndex(self.applied),
                 log_time_ms: entry.log_time_ms,
@@ -106,8 +106,11 @@ impl<M: StateMachine> MemoryReplica<M> {
                     .map(|blob| u32::try_from(blob.len()).expect("small")),
                 level: self.level,
             };
-            txn.set_index(at.index);
-            reply = self.machine.apply(&mut txn, &at, &entry.payload).expect("applies");
+            txn.set_index(applied_at.index);
+            reply = self
+                .machine
+                .apply(&mut txn, &applied_at, &entry.payload)
+                .expect("applies");
             if let Some(blob) = &entry.blob {
                 self.blobs.insert(self.applied, blob.clone());
             }

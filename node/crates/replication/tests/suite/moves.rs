@@ -33,10 +33,10 @@ async fn the_move_of_a_leader_is_done_only_when_another_replica_leads() {
     };
     home.start_replica(new).await;
     let homes = (1..).map(ReplicaId).zip(&rig.homes).chain([(new, &home)]);
-    let mut wanted: BTreeMap<_, _> = homes.map(|(id, home)| (id, (home.place, true))).collect();
-    wanted.remove(&old);
+    let mut desired_members: BTreeMap<_, _> = homes.map(|(id, home)| (id, (home.place, true))).collect();
+    desired_members.remove(&old);
     let moving = async {
-        while node.reconcile_members(GROUP, &wanted, async { true }).await != Ok(MemberProgress::Done) {
+        while node.reconcile_members(GROUP, &desired_members, async { true }).await != Ok(MemberProgress::Done) {
             tokio::time::sleep(Duration::from_millis(2)).await;
         }
     };

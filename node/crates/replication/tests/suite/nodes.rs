@@ -11,7 +11,7 @@ use replication::{
 };
 use shelf::{MemDisk, Shelf};
 
-use crate::rig::{Blobs, GROUP, Rig, TestNetwork, TestTransport, WAIT_TIMEOUT, eventually, with_piece};
+use crate::rig::{BlobStateMachine, GROUP, Rig, TestNetwork, TestTransport, WAIT_TIMEOUT, eventually, piece_command};
 
 fn place(number: u8) -> ReplicaPlace {
     ReplicaPlace {
@@ -47,13 +47,16 @@ fn node(number: u8, holder: u8, wires: &Arc<TestNetwork>) -> Replicator<TokioTyp
 #[tokio::test]
 async fn returning_node_finds_the_directory_on_an_unknown_node() {
     let wires = Arc::new(TestNetwork::default());
-    let (away, newcomer) = (node(1, 2, &wires), node(3, 3, &wires));
-    let nodes = [(place(1).node, away.clone()), (place(3).node, newcomer.clone())];
+    let (returning_node, newcomer) = (node(1, 2, &wires), node(3, 3, &wires));
+    let nodes = [
+        (place(1).node, returning_node.clone()),
+        (place(3).node, newcomer.clone()),
+    ];
     assert!(wires.nodes.set(nodes.into()).is_ok());
     let shelf = Shelf::start(ShelfLabel::new("s", 1), Arc::new(MemDisk::new("3").open())).expect("starts");
     let store = shelf.create_replica(ReplicaId(3), GroupId::SYSTEM).expect("created");
     newcomer
-        .start_replica(store, place(3), Arc::new(Blobs))
+        .start_replica(store, place(3), Arc::new(BlobStateMachine))
         .await
         .expect("it runs");
     newcomer.bootstrap().await.expect("founded");
@@ -64,7 +67,8 @@ async fn returning_node_finds_the_directory_on_an_unknown_node() {
         2,
         "no replica is planned for a node that has never answered"
     );
-    away.query(GroupId::SYSTEM, Token(0), Bytes::new(), WAIT_TIMEOUT)
+    returning_node
+        .query(GroupId::SYSTEM, Token(0), Bytes::new(), WAIT_TIMEOUT)
         .await
         .expect("it is found");
 
@@ -79,10 +83,10 @@ async fn a_node_proposes_again_after_another_process_has_run_under_its_name() {
     rig.propose(0).await;
     // The second process has no replica, and cannot reach the real node whose name it uses.
     let home = rig.homes.iter().find(|home| !home.replicator.leads(GROUP));
-    let (node, real) = home
+    let (node, real_node) = home
         .map(|home| (home.place.node, &home.replicator))
         .expect("two follow");
-    let other: Replicator<TokioTypes> = Replicator::new(ReplicatorConfig {
+    let duplicate_node: Replicator<TokioTypes> = Replicator::new(ReplicatorConfig {
         node,
         incarnation: Incarnation {
             started_ms: 2,
@@ -100,11 +104,20 @@ async fn a_node_proposes_again_after_another_process_has_run_under_its_name() {
         clock: Arc::new(SystemClock),
         max_level: Level::MAX_SUPPORTED,
     });
-    other.connect(Arc::new(TestTransport(node, rig.wires.clone())));
-    real.propose(GROUP, with_piece(1), WAIT_TIMEOUT).await.expect("taken");
-    other.propose(GROUP, with_piece(2), WAIT_TIMEOUT).await.expect("taken");
+    duplicate_node.connect(Arc::new(TestTransport(node, rig.wires.clone())));
+    real_node
+        .propose(GROUP, piece_command(1), WAIT_TIMEOUT)
+        .await
+        .expect("taken");
+    duplicate_node
+        .propose(GROUP, piece_command(2), WAIT_TIMEOUT)
+        .await
+        .expect("taken");
 
-    let stale = real.propose(GROUP, with_piece(3), WAIT_TIMEOUT).await;
+    let stale = real_node.propose(GROUP, piece_command(3), WAIT_TIMEOUT).await;
     assert!(matches!(stale, Err(ProposeError::Uncertain { .. })), "{stale:?}");
-    real.propose(GROUP, with_piece(4), WAIT_TIMEOUT).await.expect("taken");
+    real_node
+        .propose(GROUP, piece_command(4), WAIT_TIMEOUT)
+        .await
+        .expect("taken");
 }

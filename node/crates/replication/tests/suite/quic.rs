@@ -21,9 +21,9 @@ use replication::{Class, Transport, TransportError};
 const CLASSES: [Class; 3] = [Class::Vote, Class::Log, Class::Bulk];
 
 /// A request that tells the handler what to do, padded to `len` bytes.
-fn request(what: u8, len: usize) -> Bytes {
+fn request(action: u8, len: usize) -> Bytes {
     let mut bytes = vec![b'.'; len];
-    bytes[0] = what;
+    bytes[0] = action;
     bytes.into()
 }
 
@@ -78,7 +78,7 @@ async fn a_request_over_the_limit_is_not_sent() {
         let reply = a.call(2, class, request(b'e', limits.request_bytes_max + 1)).await;
         assert_eq!(reply, unreachable(2));
     }
-    assert_eq!(b.arrived(), 0);
+    assert_eq!(b.request_count(), 0);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -95,7 +95,7 @@ async fn oversized_or_wrong_version_frame_never_reaches_the_handler() {
         let refused = recv.read_to_end(1).await.expect_err("a refusal");
         assert!(refused.to_string().contains(&format!("error {code}")), "{refused}");
     }
-    assert_eq!(b.arrived(), 0);
+    assert_eq!(b.request_count(), 0);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -108,7 +108,7 @@ async fn truncated_request_is_never_handled() {
     send.finish().expect("open");
     let refused = recv.read_to_end(1).await.expect_err("a refusal");
     assert!(refused.to_string().contains("error 4"), "{refused}");
-    assert_eq!(b.arrived(), 0);
+    assert_eq!(b.request_count(), 0);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -128,13 +128,13 @@ async fn oversized_reply_is_refused_by_server_and_client() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn node_of_another_cluster_is_refused_in_both_directions() {
-    let (ours, theirs) = (Authority::new(), Authority::new());
-    let (a, b) = (Node::start(&ours, 1), Node::start(&theirs, 2));
+    let (our_ca, foreign_ca) = (Authority::new(), Authority::new());
+    let (a, b) = (Node::start(&our_ca, 1), Node::start(&foreign_ca, 2));
     a.add_peer(&b);
     b.add_peer(&a);
     assert_eq!(a.call(2, Class::Log, request(b'e', 9)).await, unreachable(2));
     assert_eq!(b.call(1, Class::Log, request(b'e', 9)).await, unreachable(1));
-    assert_eq!((a.arrived(), b.arrived()), (0, 0));
+    assert_eq!((a.request_count(), b.request_count()), (0, 0));
     eventually("both have counted", || {
         a.transport.refused_handshakes() > 0 && b.transport.refused_handshakes() > 0
     })
@@ -143,12 +143,12 @@ async fn node_of_another_cluster_is_refused_in_both_directions() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn foreign_caller_that_trusts_our_ca_is_refused_and_counted() {
-    let (ours, theirs) = (Authority::new(), Authority::new());
-    let a = Node::start(&ours, 1);
-    let b = Node::with(2, theirs.credentials(&[2]), &ours, &theirs);
+    let (our_ca, foreign_ca) = (Authority::new(), Authority::new());
+    let a = Node::start(&our_ca, 1);
+    let b = Node::with_credentials(2, foreign_ca.credentials(&[2]), &our_ca, &foreign_ca);
     b.add_peer(&a);
     assert_eq!(b.call(1, Class::Vote, request(b'e', 9)).await, unreachable(1));
-    assert_eq!(a.arrived(), 0);
+    assert_eq!(a.request_count(), 0);
     eventually("the refusal is counted", || a.transport.refused_handshakes() > 0).await;
 }
 
@@ -158,19 +158,19 @@ async fn a_node_that_answers_at_the_address_of_another_is_refused() {
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
     a.peers.set(node_id(3), vec![b.transport.local_addr()]);
     assert_eq!(a.call(3, Class::Vote, request(b'e', 9)).await, unreachable(3));
-    assert_eq!(b.arrived(), 0);
+    assert_eq!(b.request_count(), 0);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn expired_certificate_is_refused_for_client_and_server() {
     let ca = Authority::new();
     let a = Node::start(&ca, 1);
-    let b = Node::with(2, ca.expired(2), &ca, &ca);
+    let b = Node::with_credentials(2, ca.expired(2), &ca, &ca);
     a.add_peer(&b);
     b.add_peer(&a);
     assert_eq!(a.call(2, Class::Vote, request(b'e', 9)).await, unreachable(2));
     assert_eq!(b.call(1, Class::Vote, request(b'e', 9)).await, unreachable(1));
-    assert_eq!((a.arrived(), b.arrived()), (0, 0));
+    assert_eq!((a.request_count(), b.request_count()), (0, 0));
     eventually("the refusal is counted", || a.transport.refused_handshakes() > 0).await;
 }
 
@@ -179,11 +179,11 @@ async fn certificate_naming_zero_or_two_nodes_is_refused() {
     let ca = Authority::new();
     let a = Node::start(&ca, 1);
     for names in [&[][..], &[2, 3]] {
-        let b = Node::with(2, ca.credentials(names), &ca, &ca);
+        let b = Node::with_credentials(2, ca.credentials(names), &ca, &ca);
         b.add_peer(&a);
         assert_eq!(b.call(1, Class::Vote, request(b'e', 9)).await, unreachable(1));
     }
-    assert_eq!(a.arrived(), 0);
+    assert_eq!(a.request_count(), 0);
     eventually("the refusals are counted", || a.transport.refused_handshakes() >= 2).await;
 }
 
@@ -202,7 +202,7 @@ async fn votes_pass_while_bulk_fills_every_slot_and_window() {
         let vote = request(b'e', 300);
         assert_eq!(a.call(2, Class::Vote, vote.clone()).await, Ok(vote));
     }
-    assert_eq!(b.arrived(), BULK.calls_max + 50);
+    assert_eq!(b.request_count(), BULK.calls_max + 50);
     b.release(2 * BULK.calls_max);
     for call in bulk {
         assert_eq!(call.await.expect("no panic").map(|reply| reply.len()), Ok(size));
@@ -267,7 +267,7 @@ async fn calls_in_flight_and_calls_that_wait_are_bounded() {
     assert!(call().as_mut().poll(&mut context).is_pending());
 
     drop(waiting);
-    assert_eq!(b.arrived(), BULK.calls_max);
+    assert_eq!(b.request_count(), BULK.calls_max);
     b.release(BULK.calls_max);
     for call in in_flight {
         assert!(call.await.expect("no panic").is_ok());
@@ -280,14 +280,17 @@ async fn deadline_ends_both_the_call_and_its_hung_handler() {
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
     a.add_peer(&b);
     assert!(a.call(2, Class::Log, request(b'e', 1)).await.is_ok());
-    let within = Duration::from_millis(400);
+    let call_timeout = Duration::from_millis(400);
     let start = Instant::now();
-    let reply = a.transport.call(node_id(2), Class::Log, request(b'h', 1), within).await;
-    assert!(start.elapsed() >= within - Duration::from_millis(50));
+    let reply = a
+        .transport
+        .call(node_id(2), Class::Log, request(b'h', 1), call_timeout)
+        .await;
+    assert!(start.elapsed() >= call_timeout - Duration::from_millis(50));
     let reason = reason(reply);
     assert!(reason.contains("deadline") || reason.contains("error 16"), "{reason}");
     b.wait_for_requests(2).await;
-    eventually("the handler was dropped", || b.running() == 0).await;
+    eventually("the handler was dropped", || b.running_count() == 0).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -303,8 +306,9 @@ async fn a_handler_that_panics_ends_its_own_call_only() {
 async fn absent_or_unknown_peer_is_unreachable() {
     let ca = Authority::new();
     let a = Node::with_timeouts(&ca, 1, SHORT_DIAL);
-    let silent = UdpSocket::bind("127.0.0.1:0").expect("a port");
-    a.peers.set(node_id(2), vec![silent.local_addr().expect("bound")]);
+    let silent_socket = UdpSocket::bind("127.0.0.1:0").expect("a port");
+    a.peers
+        .set(node_id(2), vec![silent_socket.local_addr().expect("bound")]);
     assert_eq!(a.call(2, Class::Vote, request(b'e', 1)).await, unreachable(2));
     assert_eq!(a.call(3, Class::Vote, request(b'e', 1)).await, unreachable(3));
     a.peers.set(node_id(3), Vec::new());
@@ -315,14 +319,14 @@ async fn absent_or_unknown_peer_is_unreachable() {
 async fn a_call_does_not_wait_for_a_dial_past_its_deadline() {
     let ca = Authority::new();
     let a = Node::start(&ca, 1);
-    let silent = UdpSocket::bind("127.0.0.1:0").expect("a port");
-    let address = silent.local_addr().expect("bound");
+    let silent_socket = UdpSocket::bind("127.0.0.1:0").expect("a port");
+    let address = silent_socket.local_addr().expect("bound");
     a.peers.set(node_id(2), vec![address; 4]);
     let start = Instant::now();
-    let within = Duration::from_millis(100);
+    let call_timeout = Duration::from_millis(100);
     let reply = a
         .transport
-        .call(node_id(2), Class::Vote, request(b'e', 1), within)
+        .call(node_id(2), Class::Vote, request(b'e', 1), call_timeout)
         .await;
     assert_eq!(reply, unreachable(2));
     assert!(start.elapsed() < LONG_TIMEOUTS.dial);
@@ -390,15 +394,15 @@ async fn request_reported_as_unreachable_is_never_handled() {
         })
         .collect();
 
-    let mut seen = HashSet::new();
+    let mut handled_numbers = HashSet::new();
     for round in 1..=8 {
         b.node.wait_for_requests(50).await;
-        let sight = b.node.seen();
+        let round_numbers = b.node.handled_numbers();
         if round % 2 == 0 {
             b.node.transport.close(Duration::from_millis(20)).await;
         }
         b.kill().await;
-        seen.extend(sight.lock().expect("no panic").drain());
+        handled_numbers.extend(round_numbers.lock().expect("no panic").drain());
         b = KillableNode::start(&ca, 2, address);
     }
     b.node.wait_for_requests(50).await;
@@ -409,16 +413,19 @@ async fn request_reported_as_unreachable_is_never_handled() {
     for caller in callers {
         outcomes.extend(caller.await.expect("no panic"));
     }
-    seen.extend(b.node.seen().lock().expect("no panic").drain());
+    handled_numbers.extend(b.node.handled_numbers().lock().expect("no panic").drain());
     for (number, outcome) in outcomes {
         match outcome {
             Ok(_) => {
                 answered += 1;
-                assert!(seen.contains(&number), "request {number} was answered by nobody");
+                assert!(
+                    handled_numbers.contains(&number),
+                    "request {number} was answered by nobody"
+                );
             }
             Err(TransportError::Unreachable(_)) => {
                 refused += 1;
-                assert!(!seen.contains(&number), "request {number} was handled");
+                assert!(!handled_numbers.contains(&number), "request {number} was handled");
             }
             Err(TransportError::NoReply(..)) => {}
         }
@@ -442,8 +449,8 @@ async fn call_until(
         // Larger than a datagram, so that some requests are also interrupted partway.
         request.resize(20_000, 0);
         // Use a short timeout now and then, so that deadlines expire at every stage of a call.
-        let within = Duration::from_millis(if number.is_multiple_of(4) { 1 } else { 5_000 });
-        let outcome = transport.call(node_id(2), class, request.into(), within).await;
+        let call_timeout = Duration::from_millis(if number.is_multiple_of(4) { 1 } else { 5_000 });
+        let outcome = transport.call(node_id(2), class, request.into(), call_timeout).await;
         if outcome.is_err() {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
@@ -465,7 +472,7 @@ async fn a_peer_that_closed_is_unreachable_and_is_reached_at_its_new_address() {
     let moved = Node::start(&ca, 2);
     a.add_peer(&moved);
     wait_until_reached(&a, 2).await;
-    assert!(moved.arrived() > 0);
+    assert!(moved.request_count() > 0);
 }
 
 /// Retries a call until the dial backoff is over.
@@ -485,7 +492,7 @@ async fn delisted_address_gets_no_more_calls() {
     assert!(a.call(2, Class::Log, request(b'e', 1)).await.is_ok());
     a.add_peer(&new);
     assert!(a.call(2, Class::Log, request(b'e', 1)).await.is_ok());
-    assert_eq!((old.arrived(), new.arrived()), (1, 1));
+    assert_eq!((old.request_count(), new.request_count()), (1, 1));
     a.peers.remove(node_id(2));
     assert_eq!(a.call(2, Class::Log, request(b'e', 1)).await, unreachable(2));
 }
@@ -499,14 +506,14 @@ async fn the_second_address_is_tried_when_the_first_is_silent_or_another_node() 
         Node::start(&ca, 3),
     );
     let silent = UdpSocket::bind("127.0.0.1:0").expect("a port");
-    let right = b.transport.local_addr();
-    for wrong in [silent.local_addr().expect("bound"), c.transport.local_addr()] {
-        a.peers.set(node_id(2), vec![wrong, right]);
+    let correct_address = b.transport.local_addr();
+    for wrong_address in [silent.local_addr().expect("bound"), c.transport.local_addr()] {
+        a.peers.set(node_id(2), vec![wrong_address, correct_address]);
         assert_eq!(a.call(2, Class::Log, request(b'e', 1)).await, Ok(request(b'e', 1)));
         a.peers.remove(node_id(2));
         assert_eq!(a.call(2, Class::Log, request(b'e', 1)).await, unreachable(2));
     }
-    assert_eq!(c.arrived(), 0);
+    assert_eq!(c.request_count(), 0);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -514,7 +521,7 @@ async fn closing_node_finishes_running_requests_and_accepts_no_new_ones() {
     let ca = Authority::new();
     let (a, b) = (Node::with_timeouts(&ca, 1, SHORT_DIAL), Node::start(&ca, 2));
     a.add_peer(&b);
-    let begun = a.spawn(2, Class::Log, request(b's', 7));
+    let running_call = a.spawn(2, Class::Log, request(b's', 7));
     b.wait_for_requests(1).await;
     let closing = tokio::spawn({
         let b = b.transport.clone();
@@ -527,10 +534,10 @@ async fn closing_node_finishes_running_requests_and_accepts_no_new_ones() {
     })
     .await;
     b.release(1);
-    assert_eq!(begun.await.expect("no panic"), Ok(request(b's', 7)));
+    assert_eq!(running_call.await.expect("no panic"), Ok(request(b's', 7)));
     closing.await.expect("no panic");
     assert!(a.call(2, Class::Log, request(b'e', 1)).await.is_err());
-    assert_eq!(b.arrived(), 1);
+    assert_eq!(b.request_count(), 1);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -539,7 +546,7 @@ async fn garbage_datagrams_are_ignored() {
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
     a.add_peer(&b);
     let socket = UdpSocket::bind("127.0.0.1:0").expect("a port");
-    let held = a.spawn(2, Class::Log, request(b's', 1));
+    let blocked_call = a.spawn(2, Class::Log, request(b's', 1));
     b.wait_for_requests(1).await;
     let mut noise = 0x9E37_79B9_u32;
     for len in (1..1_400).step_by(7) {
@@ -555,8 +562,8 @@ async fn garbage_datagrams_are_ignored() {
     }
     assert!(a.call(2, Class::Vote, request(b'e', 1)).await.is_ok());
     b.release(1);
-    assert_eq!(held.await.expect("no panic"), Ok(request(b's', 1)));
-    assert_eq!(b.arrived(), 2);
+    assert_eq!(blocked_call.await.expect("no panic"), Ok(request(b's', 1)));
+    assert_eq!(b.request_count(), 2);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -606,14 +613,14 @@ async fn barred_node_is_disconnected_refused_and_notified() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
     b.add_peer(&a);
-    let inward = b.spawn(1, Class::Log, request(b's', 7));
+    let inbound_call = b.spawn(1, Class::Log, request(b's', 7));
     a.wait_for_requests(1).await;
     // The peer's address is known only from the peer's inbound call.
-    let outward = a.spawn(2, Class::Log, request(b's', 7));
+    let outbound_call = a.spawn(2, Class::Log, request(b's', 7));
     b.wait_for_requests(1).await;
 
     a.peers.bar(node_id(2));
-    for call in [inward, outward] {
+    for call in [inbound_call, outbound_call] {
         let error = call.await.expect("it ends").expect_err("it is cut").to_string();
         assert!(error.contains("closed"), "{error}");
     }
@@ -624,7 +631,7 @@ async fn barred_node_is_disconnected_refused_and_notified() {
         tokio::time::timeout(LONG_TIMEOUT, b.peers.wait_for_refusal()).await,
         Ok((node_id(1), Refusal::Removed))
     );
-    assert_eq!((a.arrived(), b.arrived()), (1, 1));
+    assert_eq!((a.request_count(), b.request_count()), (1, 1));
 }
 
 #[tokio::test]
@@ -636,9 +643,9 @@ async fn rejected_key_is_refused_both_ways_and_its_node_is_notified() {
     a.peers.check_keys(|_| false);
     assert_eq!(a.call(2, Class::Vote, request(b'e', 1)).await, unreachable(2));
     assert_eq!(b.call(1, Class::Vote, request(b'e', 1)).await, unreachable(1));
-    let told = tokio::time::timeout(LONG_TIMEOUT, b.peers.wait_for_refusal()).await;
-    assert_eq!(told, Ok((node_id(1), Refusal::FormerKey)));
-    assert_eq!((a.arrived(), b.arrived()), (0, 0));
+    let refusal = tokio::time::timeout(LONG_TIMEOUT, b.peers.wait_for_refusal()).await;
+    assert_eq!(refusal, Ok((node_id(1), Refusal::FormerKey)));
+    assert_eq!((a.request_count(), b.request_count()), (0, 0));
 }
 
 #[tokio::test]
@@ -648,11 +655,11 @@ async fn revoked_key_loses_its_connections_in_both_directions() {
     a.add_peer(&b);
     b.add_peer(&a);
     a.call(2, Class::Log, request(b'e', 1)).await.expect("it counts");
-    let inward = b.spawn(1, Class::Log, request(b's', 7));
+    let inbound_call = b.spawn(1, Class::Log, request(b's', 7));
     a.wait_for_requests(1).await;
 
     a.peers.check_keys(|_| false);
-    let error = inward.await.expect("it ends").expect_err("it is cut").to_string();
+    let error = inbound_call.await.expect("it ends").expect_err("it is cut").to_string();
     assert!(error.contains("no longer counts"), "{error}");
     assert_eq!(a.call(2, Class::Log, request(b'e', 1)).await, unreachable(2));
 }
@@ -667,5 +674,5 @@ async fn key_revoked_during_the_dial_gets_no_call() {
     let is_accepted = AtomicBool::new(true);
     a.peers.check_keys(move |_| is_accepted.swap(false, Ordering::Relaxed));
     assert_eq!(a.call(2, Class::Log, request(b'e', 1)).await, unreachable(2));
-    assert_eq!(b.arrived(), 0);
+    assert_eq!(b.request_count(), 0);
 }

@@ -8,13 +8,14 @@ use std::time::Duration;
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LogIndex, ReplicaId};
 use replication::{
-    Command, FreeSpaceClass, GivenUpReplicas, GroupClient, Handler, MemberChangeError, MemberProgress, ReadError,
-    RecoveryError, RepairPieceError, ReplicaSpec, ShelfLabel, StartError, Token,
+    Command, DirectoryRetiredReplicas, FreeSpaceClass, GroupClient, Handler, MemberChangeError, MemberProgress,
+    ReadError, RecoveryError, RepairPieceError, ReplicaSpec, ShelfLabel, StartError, Token,
 };
 use shelf::{Column, Crash, DamagedPiece, ErrorClass, MemFaults, ReplicaState, Shelf};
 
 use crate::rig::{
-    Blobs, GROUP, PIECE_SIZE, REPLICAS, ReplicaHost, Rig, WAIT_TIMEOUT, eventually, reply_contains, with_piece,
+    BlobStateMachine, GROUP, PIECE_SIZE, REPLICAS, ReplicaHost, Rig, WAIT_TIMEOUT, eventually, piece_command,
+    reply_contains,
 };
 
 #[tokio::test(flavor = "multi_thread")]
@@ -24,19 +25,19 @@ async fn damaged_piece_is_repaired_on_the_affected_replica() {
     let index = rig.write(12).await[0];
     rig.damage(2, index);
     let replica = ReplicaId(REPLICAS.into());
-    assert_eq!(rig.damaged(2), [DamagedPiece { replica, index }]);
-    let mended = rig.replicator().repair_piece(replica, index, WAIT_TIMEOUT).await;
-    mended.expect("two others have it");
-    assert_eq!(rig.damaged(2), []);
-    let mended = rig.homes.iter().map(|home| home.shelf.repaired_recently());
-    assert!(mended.eq([0, 0, 1]), "the others had nothing to mend");
+    assert_eq!(rig.damaged_pieces(2), [DamagedPiece { replica, index }]);
+    let repaired = rig.replicator().repair_piece(replica, index, WAIT_TIMEOUT).await;
+    repaired.expect("two others have it");
+    assert_eq!(rig.damaged_pieces(2), []);
+    let repaired = rig.homes.iter().map(|home| home.shelf.repaired_recently());
+    assert!(repaired.eq([0, 0, 1]), "the others had nothing to mend");
 
     // If all copies are damaged, the repair must not report success.
     (0..3).for_each(|replica| rig.damage(replica, index));
-    let within = Duration::from_secs(5);
-    let mended = rig.replicator().repair_piece(replica, index, within).await;
-    assert!(matches!(mended, Err(RepairPieceError::NoCopy(_))), "{mended:?}");
-    assert_eq!(rig.damaged(2).len(), 1);
+    let repair_timeout = Duration::from_secs(5);
+    let repaired = rig.replicator().repair_piece(replica, index, repair_timeout).await;
+    assert!(matches!(repaired, Err(RepairPieceError::NoCopy(_))), "{repaired:?}");
+    assert_eq!(rig.damaged_pieces(2).len(), 1);
     rig.replicator().stop().await;
 }
 
@@ -69,7 +70,10 @@ async fn a_replica_that_stopped_by_itself_is_started_again_and_catches_up() {
         fail_reads: Some(ErrorClass::Permission),
         ..MemFaults::default()
     });
-    let started = home.replicator.start_replica(store, home.place, Arc::new(Blobs)).await;
+    let started = home
+        .replicator
+        .start_replica(store, home.place, Arc::new(BlobStateMachine))
+        .await;
     assert!(started.is_err() && !home.replicator.is_running(new));
     home.disk.set_faults(MemFaults::default());
     home.replicator.restart_stopped(home.place.shelf).await;
@@ -82,8 +86,8 @@ async fn comparison_stays_at_one_entry_while_a_digest_is_slow() {
     let rig = Rig::new(1).await;
     rig.write(1).await;
     // A shelf that is busy with another group's digest.
-    let (other, others) = mpsc::channel::<()>();
-    let busy = move || assert!(others.recv().is_err(), "it ends with the other end");
+    let (release_sender, release_receiver) = mpsc::channel::<()>();
+    let busy = move || assert!(release_receiver.recv().is_err(), "it ends with the other end");
     rig.homes[2].shelf.run_background(busy).expect("taken");
     let compare = async || {
         let compared = rig.replicator().compare(GROUP).await.expect("taken");
@@ -91,7 +95,7 @@ async fn comparison_stays_at_one_entry_while_a_digest_is_slow() {
     };
     let first = compare().await;
     assert!(first.in_progress.iter().eq([&ReplicaId(REPLICAS.into())]) && first.digests.len() == 2);
-    drop(other);
+    drop(release_sender);
     let second = compare().await;
     assert!(second.is_finished() && second.is_equal() && second.digests.len() == 3);
     assert_eq!(first.index, second.index, "nobody has to begin anew");
@@ -107,15 +111,17 @@ async fn replica_retired_while_stopped_never_runs_again() {
     home.replicator.stop_replica(replica).await;
     // The replica's own node does not know that the replica is retired.
     for other in &rig.homes[..2] {
-        let given_up = GivenUpReplicas {
+        let given_up = DirectoryRetiredReplicas {
             recovered_ms: 0,
             replicas: [replica].into(),
-            ..GivenUpReplicas::default()
+            ..DirectoryRetiredReplicas::default()
         };
         other.replicator.set_placement(Vec::new(), given_up);
     }
     let store = home.shelf.replica(replica).expect("it was only stopped");
-    let started = home.replicator.start_replica(store, home.place, Arc::new(Blobs));
+    let started = home
+        .replicator
+        .start_replica(store, home.place, Arc::new(BlobStateMachine));
     let started = started.await;
     assert!(
         matches!(started, Err(replication::StartError::GivenUp { .. })),
@@ -136,7 +142,9 @@ async fn replica_that_lost_acknowledged_data_is_kept_but_does_not_run() {
     home.disk.crash(Crash::LoseSynced { batches: 3 });
     let shelf = Shelf::start(ShelfLabel::new("s", 2), Arc::new(home.disk.open())).expect("starts");
     let store = shelf.replica(replica).expect("it does not know");
-    let started = home.replicator.start_replica(store, home.place, Arc::new(Blobs));
+    let started = home
+        .replicator
+        .start_replica(store, home.place, Arc::new(BlobStateMachine));
     let started = started.await;
     assert!(
         matches!(started, Err(replication::StartError::LostData { .. })),
@@ -158,13 +166,16 @@ async fn successor_reuses_bodies_left_on_its_shelf() {
     rig.purge_logs(PIECES).await;
 
     // The old replica must not run again, but its data is intact.
-    let before = rig.wires.bytes.load(Ordering::Relaxed);
+    let bytes_before = rig.wires.bytes.load(Ordering::Relaxed);
     let new = ReplicaId(4);
     rig.replace_replica(ReplicaId(3), new).await;
-    let crossed = rig.wires.bytes.load(Ordering::Relaxed) - before;
-    let all = usize::from(PIECES) * PIECE_SIZE;
-    assert!(crossed < all / 10, "{crossed} bytes crossed the network for {all}");
-    assert_eq!(rig.homes[2].keys_of(new, Column::Blob), PIECES.into());
+    let transferred_bytes = rig.wires.bytes.load(Ordering::Relaxed) - bytes_before;
+    let total_bytes = usize::from(PIECES) * PIECE_SIZE;
+    assert!(
+        transferred_bytes < total_bytes / 10,
+        "{transferred_bytes} bytes crossed the network for {total_bytes}"
+    );
+    assert_eq!(rig.homes[2].count_keys(new, Column::Blob), PIECES.into());
     for home in &rig.homes {
         home.replicator.stop().await;
     }
@@ -175,17 +186,17 @@ async fn empty_replica_gets_a_snapshot_regardless_of_log_retention() {
     const PIECES: u8 = 12;
     let rig = Rig::new(REPLICAS).await;
     rig.write(PIECES).await;
-    let before = rig.entries();
+    let before = rig.log_row_counts();
     rig.homes
         .iter()
         .for_each(|home| home.replicator.start_log_retention(u64::MAX));
     let has_shrunk = |(now, before): (usize, &usize)| (usize::from(PIECES)..*before).contains(&now);
-    eventually(|| rig.entries().into_iter().zip(&before).all(has_shrunk)).await;
+    eventually(|| rig.log_row_counts().into_iter().zip(&before).all(has_shrunk)).await;
 
     let new = ReplicaId(4);
     rig.replace_replica(ReplicaId(3), new).await;
-    assert_eq!(rig.homes[2].keys_of(new, Column::Blob), PIECES.into());
-    assert!(rig.homes[2].keys_of(new, Column::Log) < PIECES.into());
+    assert_eq!(rig.homes[2].count_keys(new, Column::Blob), PIECES.into());
+    assert!(rig.homes[2].count_keys(new, Column::Log) < PIECES.into());
     for home in &rig.homes {
         home.replicator.stop().await;
     }
@@ -205,7 +216,9 @@ async fn piece_lost_on_all_replicas_does_not_block_replication() {
     }
     let (first, end) = (written[0], written[written.len() - 1]);
     [0, 1].into_iter().for_each(|home| rig.damage(home, first));
-    let started = last.replicator.start_replica(store, last.place, Arc::new(Blobs));
+    let started = last
+        .replicator
+        .start_replica(store, last.place, Arc::new(BlobStateMachine));
     started.await.expect("it runs");
     eventually(|| last.replicator.applied(GROUP) >= Some(Token(end.0))).await;
     for home in &rig.homes {
@@ -220,9 +233,9 @@ async fn piece_lost_on_all_replicas_does_not_block_replication() {
     rig.purge_logs(PIECES).await;
     let new = ReplicaId(4);
     rig.replace_replica(replica, new).await;
-    assert_eq!(last.keys_of(new, Column::Blob), PIECES.into());
+    assert_eq!(last.count_keys(new, Column::Blob), PIECES.into());
     assert_eq!(
-        rig.damaged(2),
+        rig.damaged_pieces(2),
         [DamagedPiece {
             replica: new,
             index: first
@@ -249,7 +262,7 @@ async fn filling_shelf_frees_deleted_bodies_despite_few_writes() {
         home.replicator
             .set_low_space_shelves(vec![(home.place.shelf, FreeSpaceClass::NoReplicas)]);
     }
-    let bodies = |(number, home): (u64, &ReplicaHost)| home.keys_of(ReplicaId(number), Column::Blob);
+    let bodies = |(number, home): (u64, &ReplicaHost)| home.count_keys(ReplicaId(number), Column::Blob);
     eventually(|| (1..).zip(&rig.homes).map(bodies).eq([2; 3])).await;
     for home in &rig.homes {
         home.replicator.stop().await;
@@ -267,11 +280,11 @@ async fn a_new_replica_does_not_fill_its_shelf_up() {
         .set_low_space_shelves(vec![(home.place.shelf, FreeSpaceClass::NoGrowth)]);
     let make_room = async {
         tokio::time::sleep(Duration::from_secs(1)).await;
-        assert_eq!(home.keys_of(new, Column::Blob), 0);
+        assert_eq!(home.count_keys(new, Column::Blob), 0);
         home.replicator.set_low_space_shelves(Vec::new());
     };
     tokio::join!(rig.replace_replica(ReplicaId(3), new), make_room);
-    assert_eq!(home.keys_of(new, Column::Blob), PIECES.into());
+    assert_eq!(home.count_keys(new, Column::Blob), PIECES.into());
     for home in &rig.homes {
         home.replicator.stop().await;
     }
@@ -287,17 +300,21 @@ async fn membership_change_is_done_only_once_committed() {
         home.replicator.stop_replica(ReplicaId(number)).await;
     }
     let places = rig.homes.iter().map(|home| (home.place, true));
-    let mut wanted: BTreeMap<_, _> = (1..).map(ReplicaId).zip(places).collect();
-    wanted.insert(ReplicaId(4), (rig.homes[0].place, false));
+    let mut desired_members: BTreeMap<_, _> = (1..).map(ReplicaId).zip(places).collect();
+    desired_members.insert(ReplicaId(4), (rig.homes[0].place, false));
     let replicator = &rig.homes[leader].replicator;
-    let proposed = replicator.reconcile_members(GROUP, &wanted, async { true }).await;
+    let proposed = replicator
+        .reconcile_members(GROUP, &desired_members, async { true })
+        .await;
     assert!(
         matches!(proposed, Err(MemberChangeError::NotAccepted { .. })),
         "{proposed:?}"
     );
     // The entry is only in the leader's log.
     assert_eq!(
-        replicator.reconcile_members(GROUP, &wanted, async { true }).await,
+        replicator
+            .reconcile_members(GROUP, &desired_members, async { true })
+            .await,
         Ok(MemberProgress::InProgress)
     );
     for home in &rig.homes {
@@ -310,17 +327,17 @@ async fn proposer_learns_the_commit_index_from_the_reply() {
     let rig = Rig::new(REPLICAS).await;
     rig.write(1).await;
     let (leading, following): (Vec<_>, Vec<_>) = rig.homes.iter().partition(|home| home.replicator.leads(GROUP));
-    let (leader, asker) = (leading[0], following[0]);
-    let quiet = (leader.place.node, asker.place.node);
-    assert!(rig.wires.quiet.set(quiet).is_ok());
+    let (leader, proposer) = (leading[0], following[0]);
+    let muted_link = (leader.place.node, proposer.place.node);
+    assert!(rig.wires.muted_link.set(muted_link).is_ok());
     let command = Command {
         payload: Bytes::new(),
         blob: None,
         level: Level::FIRST,
     };
-    let written = asker.replicator.propose(GROUP, command, WAIT_TIMEOUT).await;
+    let written = proposer.replicator.propose(GROUP, command, WAIT_TIMEOUT).await;
     let written = Token(written.expect("taken").index.0);
-    eventually(|| asker.replicator.applied(GROUP) >= Some(written)).await;
+    eventually(|| proposer.replicator.applied(GROUP) >= Some(written)).await;
     for home in &rig.homes {
         home.replicator.stop().await;
     }
@@ -334,7 +351,9 @@ async fn a_leader_that_is_started_again_leads_only_after_an_election() {
     let term = home.replicator.status()[0].term;
     home.replicator.stop_replica(replica).await;
     let store = home.shelf.replica(replica).expect("it was only stopped");
-    let started = home.replicator.start_replica(store, home.place, Arc::new(Blobs));
+    let started = home
+        .replicator
+        .start_replica(store, home.place, Arc::new(BlobStateMachine));
     started.await.expect("it runs");
     let leads = |home: &ReplicaHost| home.replicator.leads(GROUP);
     eventually(|| rig.homes.iter().any(leads)).await;
@@ -358,7 +377,7 @@ async fn data_loss_in_one_group_makes_the_whole_shelf_doubtful() {
     let starting = [replica, other].map(|id| ReplicaSpec {
         store: shelf.replica(id).expect("it does not know"),
         place: home.place,
-        app: Arc::new(Blobs),
+        app: Arc::new(BlobStateMachine),
     });
     let started = home.replicator.start_replicas(starting.into()).await;
     assert!(
@@ -397,17 +416,20 @@ async fn piece_of_an_uncommitted_entry_is_not_served() {
     let rig = Rig::new(REPLICAS).await;
     rig.write(1).await;
     let (leader, home) = rig.leader();
-    let taken = home.replicator.propose(GROUP, with_piece(1), WAIT_TIMEOUT).await;
-    let index = LogIndex(taken.expect("taken").index.0 + 1);
+    let proposal = home.replicator.propose(GROUP, piece_command(1), WAIT_TIMEOUT).await;
+    let index = LogIndex(proposal.expect("taken").index.0 + 1);
     for (id, other) in (1..).map(ReplicaId).zip(&rig.homes).filter(|(id, _)| *id != leader) {
         other.replicator.stop_replica(id).await;
     }
-    let within = Duration::from_secs(1);
-    let proposed = home.replicator.propose(GROUP, with_piece(2), within).await;
+    let short_timeout = Duration::from_secs(1);
+    let proposed = home.replicator.propose(GROUP, piece_command(2), short_timeout).await;
     assert!(proposed.is_err(), "nobody else has it");
     let store = home.shelf.replica(leader).expect("it runs");
     assert!(store.blob(index).expect("reads").is_some(), "it is in the log");
-    let read = home.replicator.read_blob(BlobId { group: GROUP, index }, within).await;
+    let read = home
+        .replicator
+        .read_blob(BlobId { group: GROUP, index }, short_timeout)
+        .await;
     assert!(matches!(read, Err(ReadError::Unavailable { .. })), "{read:?}");
     for home in &rig.homes {
         home.replicator.stop().await;
@@ -417,13 +439,13 @@ async fn piece_of_an_uncommitted_entry_is_not_served() {
 #[tokio::test(flavor = "multi_thread")]
 async fn piece_from_a_newer_version_is_not_reported_damaged_or_replaced() {
     let rig = Rig::new(REPLICAS).await;
-    let mut command = with_piece(1);
+    let mut command = piece_command(1);
     let record = command.blob.take().expect("it has one");
     // Every record begins with its version.
     let newer = [&[record[0] + 1], &record[1..]].concat();
     command.blob = Some(Bytes::from(newer));
-    let taken = rig.replicator().propose(GROUP, command, WAIT_TIMEOUT).await;
-    let index = taken.expect("taken").index;
+    let proposal = rig.replicator().propose(GROUP, command, WAIT_TIMEOUT).await;
+    let index = proposal.expect("taken").index;
     let id = BlobId { group: GROUP, index };
     let read = rig.replicator().read_blob(id, Duration::from_secs(1)).await;
     assert!(matches!(read, Err(ReadError::Unavailable { .. })), "{read:?}");
@@ -439,15 +461,15 @@ async fn entries_for_a_remote_replica_or_from_a_retired_one_are_refused() {
     rig.write(1).await;
     let (leader, home) = rig.leader();
     let from = home.place.node;
-    let frame = rig.wires.frames.lock().expect("not poisoned")[&from].clone();
+    let frame = rig.wires.last_frames.lock().expect("not poisoned")[&from].clone();
     // The frame was addressed to another replica.
     let answer = home.replicator.handle(from, frame.clone()).await;
     assert!(reply_contains(&answer, "does not run here"), "{answer:?}");
     for other in rig.homes.iter().filter(|other| other.place.node != from) {
-        let given_up = GivenUpReplicas {
+        let given_up = DirectoryRetiredReplicas {
             recovered_ms: 0,
             replicas: [leader].into(),
-            ..GivenUpReplicas::default()
+            ..DirectoryRetiredReplicas::default()
         };
         other.replicator.set_placement(Vec::new(), given_up);
         let answer = other.replicator.handle(from, frame.clone()).await;
@@ -465,27 +487,33 @@ async fn recovery_requires_quorum_loss_and_the_longest_log() {
     let refused = rig.replicator().find_survivor(GROUP).await;
     assert!(matches!(refused, Err(RecoveryError::HasMajority(_))), "{refused:?}");
 
-    let [most, gone, behind] = &rig.homes[..] else {
+    let [longest, gone, behind] = &rig.homes[..] else {
         panic!("three replicas");
     };
     behind.replicator.stop_replica(ReplicaId(3)).await;
     rig.propose(1).await;
-    most.replicator.stop_replica(ReplicaId(1)).await;
+    longest.replicator.stop_replica(ReplicaId(1)).await;
     gone.replicator.stop_replica(ReplicaId(2)).await;
     let copy = |id, home: &ReplicaHost| ReplicaSpec {
         store: home.shelf.replica(id).expect("it was only stopped"),
         place: home.place,
-        app: Arc::new(Blobs),
+        app: Arc::new(BlobStateMachine),
     };
-    most.replicator.register_doubtful(vec![copy(ReplicaId(1), most)]).await;
+    longest
+        .replicator
+        .register_doubtful(vec![copy(ReplicaId(1), longest)])
+        .await;
     let started = behind.replicator.start_replicas(vec![copy(ReplicaId(3), behind)]).await;
     assert!(matches!(started.as_slice(), [Ok(())]), "{started:?}");
-    let (of_most, of_behind) = tokio::join!(
-        most.replicator.find_survivor(GROUP),
+    let (longest_result, behind_result) = tokio::join!(
+        longest.replicator.find_survivor(GROUP),
         behind.replicator.find_survivor(GROUP)
     );
-    assert_eq!(of_most.expect("it has most").replica, ReplicaId(1));
-    assert!(matches!(of_behind, Err(RecoveryError::NotHere(_))), "{of_behind:?}");
+    assert_eq!(longest_result.expect("it has most").replica, ReplicaId(1));
+    assert!(
+        matches!(behind_result, Err(RecoveryError::NotHere(_))),
+        "{behind_result:?}"
+    );
     for home in &rig.homes {
         home.replicator.stop().await;
     }

@@ -10,8 +10,8 @@ use bytes::Bytes;
 use mail_model::{GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId};
 use replication::piece::{self, PiecePosition};
 use replication::{
-    AppliedAt, BoxFuture, Class, Command, GivenUpReplicas, GroupClient, GroupPlan, Handler, Incarnation, KeyRange,
-    MemberChangeError, MemberProgress, ReplicaPlace, Replicator, ReplicatorConfig, ShelfError, ShelfLabel,
+    AppliedAt, BoxFuture, Class, Command, DirectoryRetiredReplicas, GroupClient, GroupPlan, Handler, Incarnation,
+    KeyRange, MemberChangeError, MemberProgress, ReplicaPlace, Replicator, ReplicatorConfig, ShelfError, ShelfLabel,
     StateMachine, StateTxn, StateView, SystemClock, TokioTypes, Transport, TransportError,
 };
 use shelf::{Column, DamagedPiece, MemDisk, ScrubStep, Shelf};
@@ -24,10 +24,10 @@ pub(crate) const PIECE_SIZE: usize = 250_000;
 
 /// A state machine that keeps one row per blob, until a later command names the blob's entry. It replies with the level at which
 /// it was called.
-pub(crate) struct Blobs;
+pub(crate) struct BlobStateMachine;
 
-impl StateMachine for Blobs {
-    fn grows(&self, _: &[u8]) -> bool {
+impl StateMachine for BlobStateMachine {
+    fn increases_disk_usage(&self, _: &[u8]) -> bool {
         false
     }
 
@@ -68,11 +68,11 @@ pub(crate) struct TestNetwork {
     pub(crate) nodes: OnceLock<BTreeMap<NodeId, Replicator<TokioTypes>>>,
     pub(crate) bytes: AtomicUsize,
     /// From the first node to the second, only frames with entries or a request are delivered.
-    pub(crate) quiet: OnceLock<(NodeId, NodeId)>,
+    pub(crate) muted_link: OnceLock<(NodeId, NodeId)>,
     /// Nodes that are partitioned from all others.
     pub(crate) partitioned: Mutex<BTreeSet<NodeId>>,
     /// The last frame with entries that each node has sent.
-    pub(crate) frames: Mutex<BTreeMap<NodeId, Bytes>>,
+    pub(crate) last_frames: Mutex<BTreeMap<NodeId, Bytes>>,
 }
 
 /// One node's end of the network.
@@ -87,23 +87,23 @@ impl Transport for TestTransport {
         within: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
         Box::pin(async move {
-            let away = self.1.partitioned.lock().expect("not poisoned").clone();
-            if away.contains(&self.0) || away.contains(&to) {
+            let partitioned = self.1.partitioned.lock().expect("not poisoned").clone();
+            if partitioned.contains(&self.0) || partitioned.contains(&to) {
                 return Err(TransportError::Unreachable(to));
             }
-            if class == Class::Vote && self.1.quiet.get() == Some(&(self.0, to)) {
+            if class == Class::Vote && self.1.muted_link.get() == Some(&(self.0, to)) {
                 return Err(TransportError::Unreachable(to));
             }
             let node = self.1.nodes.get().and_then(|nodes| nodes.get(&to));
             let node = node.ok_or(TransportError::Unreachable(to))?;
             if class == Class::Log {
-                let mut frames = self.1.frames.lock().expect("not poisoned");
+                let mut frames = self.1.last_frames.lock().expect("not poisoned");
                 frames.insert(self.0, request.clone());
             }
-            let sent = request.len();
+            let request_bytes = request.len();
             let reply = tokio::time::timeout(within, node.handle(self.0, request)).await;
             let reply = reply.map_err(|_| TransportError::NoReply(to, "it takes too long".to_owned()))?;
-            self.1.bytes.fetch_add(sent + reply.len(), Ordering::Relaxed);
+            self.1.bytes.fetch_add(request_bytes + reply.len(), Ordering::Relaxed);
             Ok(reply)
         })
     }
@@ -120,12 +120,14 @@ pub(crate) struct ReplicaHost {
 impl ReplicaHost {
     pub(crate) async fn start_replica(&self, replica: ReplicaId) {
         let store = self.shelf.create_replica(replica, GROUP).expect("created");
-        let started = self.replicator.start_replica(store, self.place, Arc::new(Blobs));
+        let started = self
+            .replicator
+            .start_replica(store, self.place, Arc::new(BlobStateMachine));
         started.await.expect("it runs");
     }
 
     /// Counts this replica's rows in a column.
-    pub(crate) fn keys_of(&self, replica: ReplicaId, column: Column) -> usize {
+    pub(crate) fn count_keys(&self, replica: ReplicaId, column: Column) -> usize {
         let keys = self.disk.keys(column).into_iter();
         keys.filter(|key| key.starts_with(&replica.0.to_be_bytes())).count()
     }
@@ -143,7 +145,7 @@ impl Rig {
     }
 
     /// Like `new`, with nodes that support the given levels.
-    pub(crate) async fn with_max_levels(nodes: u8, knows: impl Fn(u8) -> Level) -> Self {
+    pub(crate) async fn with_max_levels(nodes: u8, max_level_of: impl Fn(u8) -> Level) -> Self {
         let place = |number: u8| ReplicaPlace {
             node: NodeId([number.min(nodes); 16]),
             shelf: ShelfId([number; 16]),
@@ -155,7 +157,7 @@ impl Rig {
             learners: Vec::new(),
             level: Level::FIRST,
         };
-        let wires = Arc::new(TestNetwork::default());
+        let network = Arc::new(TestNetwork::default());
         let replicator = |number: u8| {
             let node = NodeId([number; 16]);
             let replicator = Replicator::new(ReplicatorConfig {
@@ -167,9 +169,9 @@ impl Rig {
                 groups: vec![plan.clone()],
                 shelves: BTreeSet::new(),
                 clock: Arc::new(SystemClock),
-                max_level: knows(number),
+                max_level: max_level_of(number),
             });
-            replicator.connect(Arc::new(TestTransport(node, wires.clone())));
+            replicator.connect(Arc::new(TestTransport(node, network.clone())));
             (node, replicator)
         };
         let replicators: BTreeMap<_, _> = (1..=nodes).map(replicator).collect();
@@ -183,14 +185,14 @@ impl Rig {
             }
         };
         let homes: Vec<_> = (1..).zip(&plan.voters).map(home).collect();
-        assert!(wires.nodes.set(replicators.clone()).is_ok());
+        assert!(network.nodes.set(replicators.clone()).is_ok());
         for (home, (replica, _)) in homes.iter().zip(&plan.voters) {
             home.start_replica(*replica).await;
         }
         for replicator in replicators.values() {
             replicator.bootstrap().await.expect("founded");
         }
-        Self { homes, wires }
+        Self { homes, wires: network }
     }
 
     pub(crate) fn replicator(&self) -> &Replicator<TokioTypes> {
@@ -206,7 +208,10 @@ impl Rig {
 
     /// Commits an entry with a piece.
     pub(crate) async fn propose(&self, number: u8) -> LogIndex {
-        let applied = self.replicator().propose(GROUP, with_piece(number), WAIT_TIMEOUT).await;
+        let applied = self
+            .replicator()
+            .propose(GROUP, piece_command(number), WAIT_TIMEOUT)
+            .await;
         applied.expect("taken").index
     }
 
@@ -249,28 +254,32 @@ impl Rig {
         home.replicator.stop_replica(lost).await;
         home.shelf.retire_replica(lost).expect("retired");
         for home in &self.homes {
-            let given_up = GivenUpReplicas {
+            let given_up = DirectoryRetiredReplicas {
                 recovered_ms: 0,
                 replicas: [lost].into(),
-                ..GivenUpReplicas::default()
+                ..DirectoryRetiredReplicas::default()
             };
             home.replicator.set_placement(Vec::new(), given_up);
         }
         home.start_replica(new).await;
-        let wanted: BTreeMap<_, _> = [(1, 0), (2, 1), (new.0, 2)]
+        let desired_members: BTreeMap<_, _> = [(1, 0), (2, 1), (new.0, 2)]
             .map(|(id, home): (u64, usize)| (ReplicaId(id), (self.homes[home].place, true)))
             .into();
         let began = std::time::Instant::now();
         loop {
             assert!(began.elapsed() < WAIT_TIMEOUT, "it is no member yet");
-            let mut mended = Vec::new();
+            let mut results = Vec::new();
             for home in &self.homes {
-                mended.push(home.replicator.reconcile_members(GROUP, &wanted, async { true }).await);
+                results.push(
+                    home.replicator
+                        .reconcile_members(GROUP, &desired_members, async { true })
+                        .await,
+                );
             }
-            if mended.contains(&Ok(MemberProgress::Done)) {
+            if results.contains(&Ok(MemberProgress::Done)) {
                 return Ok(());
             }
-            let mut errors = mended.into_iter().filter_map(Result::err);
+            let mut errors = results.into_iter().filter_map(Result::err);
             if let Some(differ) = errors.find(|error| matches!(error, MemberChangeError::Diverged { .. })) {
                 return Err(differ);
             }
@@ -288,12 +297,12 @@ impl Rig {
     }
 
     /// The number of log rows of each initial replica.
-    pub(crate) fn entries(&self) -> Vec<usize> {
-        let of_home = |(number, home): (u64, &ReplicaHost)| home.keys_of(ReplicaId(number), Column::Log);
-        (1..).zip(&self.homes).map(of_home).collect()
+    pub(crate) fn log_row_counts(&self) -> Vec<usize> {
+        let count_rows = |(number, home): (u64, &ReplicaHost)| home.count_keys(ReplicaId(number), Column::Log);
+        (1..).zip(&self.homes).map(count_rows).collect()
     }
 
-    pub(crate) fn damaged(&self, replica: usize) -> Vec<DamagedPiece> {
+    pub(crate) fn damaged_pieces(&self, replica: usize) -> Vec<DamagedPiece> {
         let mut scrub = self.homes[replica].shelf.scrub(u64::MAX).expect("begins");
         let mut damaged = Vec::new();
         while let ScrubStep::Page(found) = scrub.step().expect("reads") {
@@ -304,7 +313,7 @@ impl Rig {
 }
 
 /// Builds a command with a piece that is unique to `number`.
-pub(crate) fn with_piece(number: u8) -> Command {
+pub(crate) fn piece_command(number: u8) -> Command {
     let mut plain = vec![0; PIECE_SIZE];
     blake3::Hasher::new().update(&[number]).finalize_xof().fill(&mut plain);
     Command {
@@ -319,9 +328,9 @@ pub(crate) fn reply_contains(answer: &Bytes, text: &str) -> bool {
     answer.windows(text.len()).any(|part| part == text.as_bytes())
 }
 
-pub(crate) async fn eventually(holds: impl Fn() -> bool) {
+pub(crate) async fn eventually(condition: impl Fn() -> bool) {
     let began = std::time::Instant::now();
-    while !holds() {
+    while !condition() {
         assert!(began.elapsed() < WAIT_TIMEOUT, "it never came to that");
         tokio::time::sleep(Duration::from_millis(2)).await;
     }

@@ -12,7 +12,7 @@ use crate::rig::{GROUP, REPLICAS, Rig, WAIT_TIMEOUT, eventually};
 
 const ALL: [ReplicaId; 3] = [ReplicaId(1), ReplicaId(2), ReplicaId(3)];
 
-fn wanted(rig: &Rig, voters: &[ReplicaId], is_called_off: bool) -> WantedVotes {
+fn wanted_votes(rig: &Rig, voters: &[ReplicaId], is_cancelled: bool) -> WantedVotes {
     let members = ALL
         .into_iter()
         .zip(&rig.homes)
@@ -20,19 +20,15 @@ fn wanted(rig: &Rig, voters: &[ReplicaId], is_called_off: bool) -> WantedVotes {
     WantedVotes {
         change: VoteChange {
             number: 1,
-            is_cancelled: is_called_off,
+            is_cancelled,
         },
         members: members.collect(),
     }
 }
 
 /// Runs a vote change to completion and returns the resulting voters.
-async fn change(
-    rig: &Rig,
-    voters: &[ReplicaId],
-    is_called_off: bool,
-) -> Result<BTreeSet<ReplicaId>, MemberChangeError> {
-    let (wanted, began) = (wanted(rig, voters, is_called_off), Instant::now());
+async fn change(rig: &Rig, voters: &[ReplicaId], is_cancelled: bool) -> Result<BTreeSet<ReplicaId>, MemberChangeError> {
+    let (wanted, began) = (wanted_votes(rig, voters, is_cancelled), Instant::now());
     loop {
         assert!(began.elapsed() < WAIT_TIMEOUT, "the change does not end");
         for home in &rig.homes {
@@ -50,14 +46,17 @@ async fn demoted_leader_hands_over_and_divergent_learner_is_not_promoted() {
     let rig = Rig::new(REPLICAS).await;
     let index = rig.write(1).await[0];
     let (leader, home) = rig.leader();
-    let stays = ReplicaId(leader.0 % 3 + 1);
-    assert_eq!(change(&rig, &[stays], false).await, Ok([stays].into()));
-    assert_eq!(rig.leader().0, stays);
+    let remaining_voter = ReplicaId(leader.0 % 3 + 1);
+    assert_eq!(
+        change(&rig, &[remaining_voter], false).await,
+        Ok([remaining_voter].into())
+    );
+    assert_eq!(rig.leader().0, remaining_voter);
     let keys = home.disk.keys(Column::State);
     let row = keys.iter().find(|key| key.ends_with(&index.0.to_be_bytes()));
     home.disk.alter(Column::State, row.expect("written"), |row| row.push(1));
     assert!(change(&rig, &ALL, false).await.is_err());
-    assert_eq!(change(&rig, &ALL, true).await, Ok([stays].into()));
+    assert_eq!(change(&rig, &ALL, true).await, Ok([remaining_voter].into()));
     for home in &rig.homes {
         home.replicator.stop().await;
     }
@@ -69,18 +68,18 @@ async fn cancelled_vote_change_has_no_effect() {
     rig.write(1).await;
     let (leader, home) = rig.leader();
     assert_eq!(change(&rig, &[leader], false).await, Ok([leader].into()));
-    let (replicator, old) = (&home.replicator, wanted(&rig, &ALL, false));
+    let (replicator, old) = (&home.replicator, wanted_votes(&rig, &ALL, false));
     eventually(|| replicator.caught_up_members(GROUP).len() == 3).await;
-    let stepped = replicator.change_votes(GROUP, &old, async { false }).await;
-    assert_eq!(stepped, Ok(MemberProgress::InProgress));
-    let stepped = replicator.reconcile_members(GROUP, &old.members, async { false }).await;
-    assert_eq!(stepped, Ok(MemberProgress::InProgress));
+    let progress = replicator.change_votes(GROUP, &old, async { false }).await;
+    assert_eq!(progress, Ok(MemberProgress::InProgress));
+    let progress = replicator.reconcile_members(GROUP, &old.members, async { false }).await;
+    assert_eq!(progress, Ok(MemberProgress::InProgress));
     // The directory confirms, but the change is cancelled and ended before that reply arrives.
-    let late = Box::pin(async { change(&rig, &ALL, true).await.is_ok() });
-    let stepped = replicator.change_votes(GROUP, &old, late).await;
+    let late_confirmation = Box::pin(async { change(&rig, &ALL, true).await.is_ok() });
+    let progress = replicator.change_votes(GROUP, &old, late_confirmation).await;
     assert!(
-        matches!(stepped, Err(MemberChangeError::NotAccepted { .. })),
-        "{stepped:?}"
+        matches!(progress, Err(MemberChangeError::NotAccepted { .. })),
+        "{progress:?}"
     );
     assert_eq!(change(&rig, &ALL, true).await, Ok([leader].into()));
     for home in &rig.homes {

@@ -16,7 +16,7 @@ use shelf::{
 use crate::rig::{REPLICA, Rig, TIMEOUT};
 
 /// The offset of the byte that names the compression.
-const COMPRESSION: usize = 13;
+const COMPRESSION_OFFSET: usize = 13;
 /// The indexes of the entries that have a piece. Each piece is in a separate blob file.
 const PIECES: [u64; 2] = [300, 700];
 
@@ -27,13 +27,13 @@ fn record(index: u64) -> Bytes {
 }
 
 /// Flips a bit in the header of the newest blob file.
-fn flip(database: &Path) {
+fn flip_header_bit(database: &Path) {
     let files = fs::read_dir(database).expect("lists");
     let files = files.map(|file| file.expect("listed").path());
     let newest = files.filter(|path| path.extension().is_some_and(|end| end == "blob"));
     let newest = newest.max().expect("written");
     let mut bytes = fs::read(&newest).expect("reads");
-    bytes[COMPRESSION] ^= 1;
+    bytes[COMPRESSION_OFFSET] ^= 1;
     fs::write(newest, bytes).expect("written");
 }
 
@@ -58,19 +58,19 @@ fn after_a_misread(read: impl FnOnce(&Shelf, &ReplicaStore)) {
     assert!(rig.open_trusted().0.close(TIMEOUT));
 
     let (label, database) = (ShelfLabel::new("s", 1), rig.path("shelf/db"));
-    flip(&database);
+    flip_header_bit(&database);
     let engine = RocksEngine::open(&label, &database, &rig.pool).expect("opens");
     let scan = || engine.scan_uncached(Column::Blob, &KeyRange::all(), &mut |_, _| ControlFlow::Continue(()));
     scan().expect_err("the header is wrong");
-    flip(&database);
+    flip_header_bit(&database);
     scan().expect_err("the wrong header is cached");
 
     let shelf = Shelf::start(label, Arc::new(engine)).expect("starts");
     read(&shelf, &shelf.replica(REPLICA).expect("opens"));
     let incidents = shelf.incidents();
-    let judged = judge(&incidents, &[]);
+    let judgement = judge(&incidents, &[]);
     assert_eq!(
-        (judged.verdict, judged.next),
+        (judgement.verdict, judgement.next_action),
         (Verdict::TransientLink, NextAction::Use),
         "{incidents:?}"
     );
@@ -100,8 +100,8 @@ fn scrub_finds_no_damage_after_a_header_misread() {
 fn an_install_keeps_the_pieces_of_later_entries() {
     after_a_misread(|_, store| {
         let (sender, done) = mpsc::channel();
-        let gathered = store.stage(b"snapshot").expect("stages").complete().expect("flushed");
-        gathered.install(LogIndex(1), Box::new(move |result| drop(sender.send(result))));
+        let staged = store.stage(b"snapshot").expect("stages").complete().expect("flushed");
+        staged.install(LogIndex(1), Box::new(move |result| drop(sender.send(result))));
         done.recv().expect("called").expect("durable");
         let pieces = store.blobs(&PIECES.map(LogIndex)).expect("reads");
         assert_eq!(pieces, PIECES.map(|index| Some(record(index))));

@@ -33,22 +33,22 @@ impl GatedEngine {
         self.changed.notify_all();
     }
 
-    fn wait(&self, until: impl Fn(&GateState) -> bool) {
-        let seen = self.seen.lock().expect("not poisoned");
+    fn wait(&self, condition: impl Fn(&GateState) -> bool) {
+        let state = self.seen.lock().expect("not poisoned");
         drop(
             self.changed
-                .wait_while(seen, |seen| !until(seen))
+                .wait_while(state, |state| !condition(state))
                 .expect("not poisoned"),
         );
     }
 
     /// Counts only blocked calls: other calls return before a test could observe them.
-    fn pass_gate(&self, held: impl Fn(&GateState) -> bool) {
-        if !held(&self.seen.lock().expect("not poisoned")) {
+    fn pass_gate(&self, is_held: impl Fn(&GateState) -> bool) {
+        if !is_held(&self.seen.lock().expect("not poisoned")) {
             return;
         }
         self.change(|seen| seen.blocked_calls += 1);
-        self.wait(|seen| !held(seen));
+        self.wait(|seen| !is_held(seen));
         self.change(|seen| seen.blocked_calls -= 1);
     }
 }
@@ -143,16 +143,16 @@ fn callbacks() -> (impl Fn(&'static str) -> Completion, CallbackResults) {
 #[test]
 fn writes_queued_during_a_sync_share_the_next_sync() {
     let (gated, shelf, store) = rig();
-    let (done, told) = callbacks();
+    let (done, results) = callbacks();
     gated.change(|seen| seen.syncs_held = true);
     store.append(vec![entry(0)], done("first"));
     gated.wait(|seen| seen.blocked_calls == 1);
     for index in 1..50 {
         store.append(vec![entry(index)], done("later"));
     }
-    assert!(told.try_recv().is_err(), "nothing is durable yet");
+    assert!(results.try_recv().is_err(), "nothing is durable yet");
     gated.change(|seen| seen.syncs_held = false);
-    assert!((0..50).all(|_| told.recv().expect("told").1.is_ok()));
+    assert!((0..50).all(|_| results.recv().expect("told").1.is_ok()));
     gated.wait(|seen| seen.syncs == 2);
     assert_eq!(shelf.high_water(), 3, "one batch made the replica");
 }
@@ -161,7 +161,7 @@ fn writes_queued_during_a_sync_share_the_next_sync() {
 fn vote_is_written_before_bulk_data_of_other_replicas() {
     let (gated, shelf, store) = rig();
     let other = shelf.create_replica(ReplicaId(2), GroupId(2)).expect("created");
-    let (done, told) = callbacks();
+    let (done, results) = callbacks();
     gated.change(|seen| seen.syncs_held = true);
     store.append(vec![entry(0)], done("first"));
     gated.wait(|seen| seen.blocked_calls == 1);
@@ -171,15 +171,15 @@ fn vote_is_written_before_bulk_data_of_other_replicas() {
     }
     other.save_vote(Bytes::from_static(b"vote"), done("vote"));
     gated.change(|seen| seen.syncs_held = false);
-    assert_eq!(told.recv().expect("told").0, "first");
-    assert_eq!(told.recv().expect("told").0, "vote");
+    assert_eq!(results.recv().expect("told").0, "first");
+    assert_eq!(results.recv().expect("told").0, "vote");
 }
 
 #[test]
 fn applied_state_waits_for_its_log_entries_despite_other_writes() {
     let (gated, shelf, store) = rig();
     let other = shelf.create_replica(ReplicaId(2), GroupId(2)).expect("created");
-    let (done, told) = callbacks();
+    let (done, results) = callbacks();
     gated.change(|seen| seen.entries_held = true);
     store.append(vec![entry(0)], done("append"));
     gated.wait(|seen| seen.blocked_calls == 1);
@@ -205,24 +205,24 @@ fn applied_state_waits_for_its_log_entries_despite_other_writes() {
         writer.join().expect("no panic").expect("written");
         assert!(!was_early, "its entry was not written yet");
     });
-    told.recv().expect("told").1.expect("durable");
+    results.recv().expect("told").1.expect("durable");
 }
 
 #[test]
 fn failing_a_hung_shelf_releases_all_waiters() {
     let (gated, shelf, store) = rig();
-    let (done, told) = callbacks();
+    let (done, results) = callbacks();
     gated.change(|seen| seen.syncs_held = true);
     store.append(vec![entry(0)], done("in the disk"));
     gated.wait(|seen| seen.blocked_calls == 1);
     store.append(vec![entry(1)], done("queued"));
-    let hangs = gated.clone();
-    let read = shelf.run_io(move || hangs.sync());
+    let hung_engine = gated.clone();
+    let read = shelf.run_io(move || hung_engine.sync());
     gated.wait(|seen| seen.blocked_calls == 2);
     assert_eq!(shelf.oldest_in_flight().map(|call| call.operation), Some("sync log"));
 
     shelf.fail(ErrorClass::Stalled, "a sync takes longer than 10 s");
-    let (name, result) = told.recv().expect("told");
+    let (name, result) = results.recv().expect("told");
     assert_eq!(
         (name, result.expect_err("failed").class()),
         ("queued", ErrorClass::Stalled)
@@ -234,10 +234,10 @@ fn failing_a_hung_shelf_releases_all_waiters() {
 
     // The disk finally responds. The hung call gets its real result, once.
     gated.change(|seen| seen.syncs_held = false);
-    assert_eq!(told.recv().expect("told").0, "in the disk");
+    assert_eq!(results.recv().expect("told").0, "in the disk");
     store.append(vec![entry(2)], done("later"));
     assert_eq!(
-        told.recv().expect("told").1.expect_err("failed").class(),
+        results.recv().expect("told").1.expect_err("failed").class(),
         ErrorClass::Stalled
     );
 }
@@ -246,11 +246,11 @@ fn failing_a_hung_shelf_releases_all_waiters() {
 fn calls_run_on_io_threads_and_a_panic_fails_only_that_call() {
     let (_gated, shelf, _store) = rig();
     let runtime = tokio::runtime::Builder::new_current_thread().build().expect("runtime");
-    let here = std::thread::current().id();
-    let there = runtime
+    let test_thread = std::thread::current().id();
+    let io_thread = runtime
         .block_on(shelf.run_io(|| Ok(std::thread::current().id())))
         .expect("runs");
-    assert_ne!(here, there);
+    assert_ne!(test_thread, io_thread);
     let panicked: Result<(), _> = runtime.block_on(shelf.run_io(|| panic!("injected")));
     assert_eq!(panicked.expect_err("no answer").class(), ErrorClass::Bug);
     assert_eq!(runtime.block_on(shelf.run_io(|| Ok(5))).expect("runs"), 5);
@@ -259,30 +259,34 @@ fn calls_run_on_io_threads_and_a_panic_fails_only_that_call() {
 #[test]
 fn background_jobs_run_serially_block_no_call_and_stop_on_close() {
     let (gated, shelf, _store) = rig();
-    let (begun, begins) = mpsc::channel();
+    let (started_sender, started_receiver) = mpsc::channel();
     for number in 0..2 * shelf::limits::IO_THREADS {
-        let (of_work, begun) = (shelf.clone(), begun.clone());
-        let work = move || {
-            begun.send(number).expect("the test waits");
-            while of_work.yield_to_foreground().is_ok() {
+        let (job_shelf, started_sender) = (shelf.clone(), started_sender.clone());
+        let job = move || {
+            started_sender.send(number).expect("the test waits");
+            while job_shelf.yield_to_foreground().is_ok() {
                 std::thread::sleep(Duration::from_millis(1));
             }
         };
-        shelf.run_background(work).expect("taken");
+        shelf.run_background(job).expect("taken");
     }
-    assert_eq!(begins.recv().expect("it begins"), 0);
+    assert_eq!(started_receiver.recv().expect("it begins"), 0);
     let runtime = tokio::runtime::Builder::new_current_thread().build().expect("runtime");
     assert_eq!(runtime.block_on(shelf.run_io(|| Ok(5))).expect("runs"), 5);
     drop(gated);
     assert!(shelf.close(Duration::from_secs(120)), "the work has ended");
-    assert_eq!(begins.try_iter().count(), 0, "one at a time, and none after the end");
+    assert_eq!(
+        started_receiver.try_iter().count(),
+        0,
+        "one at a time, and none after the end"
+    );
     assert!(shelf.run_background(|| ()).is_err());
 }
 
 #[test]
 fn closing_commits_what_is_queued_first() {
     let (gated, shelf, store) = rig();
-    let (done, told) = callbacks();
+    let (done, results) = callbacks();
     for index in 0..100 {
         store.append(vec![entry(index)], done("queued"));
     }
@@ -291,10 +295,10 @@ fn closing_commits_what_is_queued_first() {
         shelf.close(Duration::from_secs(120)),
         "nobody holds the engine any more"
     );
-    assert!((0..100).all(|_| told.recv().expect("told").1.is_ok()));
+    assert!((0..100).all(|_| results.recv().expect("told").1.is_ok()));
     store.append(vec![entry(100)], done("late"));
     assert_eq!(
-        told.recv().expect("told").1.expect_err("closed").class(),
+        results.recv().expect("told").1.expect_err("closed").class(),
         ErrorClass::Closed
     );
 }

@@ -111,12 +111,12 @@ fn unlogged_blobs_are_durable_after_a_flush_but_not_a_sync() {
         engine.write_unlogged(&blobs(&["synced"])).expect("written");
         engine.write(&blobs(&["logged"])).expect("written");
         engine.sync().expect("synced");
-        let are_there = |engine: Arc<dyn Engine>| {
+        let existing_keys = |engine: Arc<dyn Engine>| {
             let keys = ["flushed", "deleted", "synced", "logged"];
             keys.map(|key| engine.get(Column::Blob, key.as_bytes()).expect("reads").is_some())
         };
-        assert_eq!(are_there(engine), [true, false, true, true], "{}", rig.name());
-        assert_eq!(are_there(rig.open()), [true, false, false, true], "{}", rig.name());
+        assert_eq!(existing_keys(engine), [true, false, true, true], "{}", rig.name());
+        assert_eq!(existing_keys(rig.open()), [true, false, false, true], "{}", rig.name());
     }
 }
 
@@ -188,25 +188,25 @@ fn long_scans_are_complete_in_both_directions_and_stop_on_break() {
             "{}",
             rig.name()
         );
-        let mut once = Vec::new();
+        let mut uncached_rows = Vec::new();
         let range = KeyRange::starting_at(7_u32.to_be_bytes());
         let scanned = engine.scan_uncached(Column::State, &range, &mut |key, value| {
-            once.push((key.to_vec(), value.to_vec()));
+            uncached_rows.push((key.to_vec(), value.to_vec()));
             ControlFlow::Continue(())
         });
         scanned.expect("scans");
-        assert!(once == forward[7..], "{}", rig.name());
-        let mut seen = 0;
+        assert!(uncached_rows == forward[7..], "{}", rig.name());
+        let mut visited_rows = 0;
         let mut visit = |_: &[u8], _: &[u8]| {
-            seen += 1;
-            if seen < 100 {
+            visited_rows += 1;
+            if visited_rows < 100 {
                 ControlFlow::Continue(())
             } else {
                 ControlFlow::Break(())
             }
         };
         view.scan(Column::State, &KeyRange::all(), &mut visit).expect("scans");
-        assert_eq!(seen, 100, "{}", rig.name());
+        assert_eq!(visited_rows, 100, "{}", rig.name());
     }
 }
 

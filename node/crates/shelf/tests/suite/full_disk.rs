@@ -12,20 +12,20 @@ use shelf::{ErrorClass, LogEntry};
 
 use crate::rig::{REPLICA, Rig, TIMEOUT};
 
-const INSIDE: &str = "ON_SMALL_DISK";
-const SMALL: &str = r#"mount -t tmpfs -o size=16m small "$TMPDIR" && exec "$0" --nocapture full_disk::"#;
+const SMALL_DISK_ENV: &str = "ON_SMALL_DISK";
+const MOUNT_SCRIPT: &str = r#"mount -t tmpfs -o size=16m small "$TMPDIR" && exec "$0" --nocapture full_disk::"#;
 
 #[test]
 fn flush_on_a_full_disk_fails_the_shelf_and_loses_nothing() {
-    if env::var_os(INSIDE).is_some() {
+    if env::var_os(SMALL_DISK_ENV).is_some() {
         return flush_on_full_disk();
     }
     let dir = tempfile::tempdir().expect("temporary directory");
-    let mut again = Command::new("unshare");
-    again.args(["--mount", "--map-root-user", "sh", "-c", SMALL]);
-    again.arg(env::current_exe().expect("this program has a path"));
-    let output = again
-        .env(INSIDE, "1")
+    let mut child = Command::new("unshare");
+    child.args(["--mount", "--map-root-user", "sh", "-c", MOUNT_SCRIPT]);
+    child.arg(env::current_exe().expect("this program has a path"));
+    let output = child
+        .env(SMALL_DISK_ENV, "1")
         .env("TMPDIR", dir.path())
         .output()
         .expect("it runs");
@@ -50,7 +50,7 @@ fn flush_on_full_disk() {
         receiver.recv().expect("called")
     };
     append(0, Some(body.clone())).expect("durable");
-    while !rig.mark_is(shelf.high_water()) {
+    while !rig.has_mark(shelf.high_water()) {
         std::thread::yield_now();
     }
     // There is space for a new log, but not for the body.

@@ -62,14 +62,14 @@ fn collect(collector: &mut Collector) -> CollectStep {
         .expect("it comes to an end")
 }
 
-fn unreadable(shelf: &Shelf) -> Vec<u8> {
+fn unreadable_pieces(shelf: &Shelf) -> Vec<u8> {
     let store = shelf.replica(REPLICA).expect("opens");
-    let is_right = |number: u8| {
+    let is_intact = |number: u8| {
         store
             .blob(LogIndex(number.into()))
             .is_ok_and(|read| read == Some(body(number)))
     };
-    (0..PIECES).filter(|number| !is_right(*number)).collect()
+    (0..PIECES).filter(|number| !is_intact(*number)).collect()
 }
 
 /// Closes the shelf, which must still accept writes at that point. Returns how many pieces its files hold, including deleted
@@ -91,7 +91,7 @@ fn corrupt_piece_is_reported_and_its_file_deleted_after_repair() {
     let store = shelf.replica(REPLICA).expect("opens");
     store.restore_blob(DAMAGED.index, body(CORRUPT_PIECE)).expect("written");
     assert_eq!(collect(&mut collector), CollectStep::Idle);
-    assert_eq!(unreadable(&shelf), []);
+    assert_eq!(unreadable_pieces(&shelf), []);
     assert_eq!(pieces_on_disk(&rig, &shelf), PIECES);
 }
 
@@ -102,7 +102,7 @@ fn unrepaired_corrupt_piece_keeps_its_file_and_is_not_retried() {
     assert_eq!(collect(&mut collector), CollectStep::Damaged(DAMAGED));
     assert_eq!(collect(&mut collector), CollectStep::Idle);
     assert_eq!(collector.step().expect("looks"), CollectStep::Idle);
-    assert_eq!(unreadable(&shelf), [CORRUPT_PIECE]);
+    assert_eq!(unreadable_pieces(&shelf), [CORRUPT_PIECE]);
     assert_eq!(pieces_on_disk(&rig, &shelf), 3 * PIECES - 1);
 }
 
@@ -114,11 +114,11 @@ fn corrupt_piece_past_an_installed_snapshot_is_quarantined_and_repairable() {
     let snapshot = store.stage(b"empty").expect("begun").complete().expect("flushed");
     snapshot.install(LogIndex(0), Box::new(move |outcome| drop(done.send(outcome))));
     is_done.recv().expect("answered").expect("installed");
-    assert_eq!(unreadable(&shelf), [0, CORRUPT_PIECE]);
-    let kept = fs::read(rig.path(&format!("shelf/damaged/piece-{REPLICA}-{CORRUPT_PIECE}")));
-    assert_eq!(kept.expect("kept").len(), PIECE_BYTES);
+    assert_eq!(unreadable_pieces(&shelf), [0, CORRUPT_PIECE]);
+    let quarantined = fs::read(rig.path(&format!("shelf/damaged/piece-{REPLICA}-{CORRUPT_PIECE}")));
+    assert_eq!(quarantined.expect("kept").len(), PIECE_BYTES);
     store.restore_blob(DAMAGED.index, body(CORRUPT_PIECE)).expect("written");
-    assert_eq!(unreadable(&shelf), [0]);
+    assert_eq!(unreadable_pieces(&shelf), [0]);
     assert!(shelf.close(TIMEOUT));
 }
 
@@ -153,7 +153,7 @@ fn space_is_reclaimed_after_reopening_an_interrupted_round() {
         assert!(shelf.close(TIMEOUT));
         let (shelf, _) = rig.open_trusted();
         assert_eq!(collect(&mut shelf.collector(u64::MAX, 1_000)), CollectStep::Idle);
-        assert_eq!(unreadable(&shelf), []);
+        assert_eq!(unreadable_pieces(&shelf), []);
         assert_eq!(pieces_on_disk(&rig, &shelf), PIECES, "after {steps} steps");
     }
 }

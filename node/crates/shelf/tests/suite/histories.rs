@@ -214,9 +214,9 @@ impl Driver {
             .purge(LogIndex(upto), Bytes::from(format!("marker {upto}")), self.done());
         self.image.purged = Some(upto);
         self.image.entries.retain(|index, _| *index > upto);
-        let (gone, kept): (Vec<_>, Vec<_>) = self.freed.drain(..).partition(|(freeing, _)| *freeing <= upto);
-        self.freed = kept;
-        gone.iter().for_each(|(_, blob)| {
+        let (purged, remaining): (Vec<_>, Vec<_>) = self.freed.drain(..).partition(|(freeing, _)| *freeing <= upto);
+        self.freed = remaining;
+        purged.iter().for_each(|(_, blob)| {
             self.image.blobs.remove(blob);
         });
         self.record_image();
@@ -277,7 +277,7 @@ impl Driver {
         ];
         staging.put_state(state.clone()).expect("written");
         staging.put_blobs([(LogIndex(upto), blob.clone())]).expect("written");
-        let gathered = staging.complete().expect("flushed");
+        let staged = staging.complete().expect("flushed");
         // Openraft purges immediately after an install, so the state is never ahead of the log for long. Here both operations
         // wait in the same queue.
         self.image.state = state.into_iter().collect();
@@ -286,13 +286,13 @@ impl Driver {
         self.freed.clear();
         let done = self.done();
         let (sender, receiver) = mpsc::channel();
-        let told = move |result: Result<(), shelf::ShelfError>| {
+        let on_done = move |result: Result<(), shelf::ShelfError>| {
             sender.send(result.is_ok()).expect("test waits");
             done(result);
         };
         let first_image = self.images.len();
         if upto < self.image.end() {
-            gathered.install(LogIndex(upto), Box::new(told));
+            staged.install(LogIndex(upto), Box::new(on_done));
             self.record_image();
             self.shelf.pump();
             assert!(receiver.recv().expect("told"));
@@ -301,13 +301,13 @@ impl Driver {
             // If the log ends before the snapshot, none of its entries may be visible once the state is ahead of the log.
             self.store
                 .purge(LogIndex(upto), Bytes::from(format!("marker {upto}")), self.done());
-            gathered.install(LogIndex(upto), Box::new(told));
+            staged.install(LogIndex(upto), Box::new(on_done));
             self.image.purged = Some(upto);
             self.image.entries.clear();
-            let mut between = self.images[first_image - 1].clone();
-            between.purged = Some(upto);
-            between.entries.clear();
-            self.images.push(between);
+            let mut intermediate_image = self.images[first_image - 1].clone();
+            intermediate_image.purged = Some(upto);
+            intermediate_image.entries.clear();
+            self.images.push(intermediate_image);
             self.record_image();
             self.shelf.pump();
             assert!(receiver.recv().expect("told"));
@@ -320,9 +320,9 @@ fn matches_model(shelf: Shelf, history: &[Step]) -> (Shelf, ReplicaStore, Image)
     for step in history {
         driver.run(step);
         // A freed blob may still exist until the committer deletes it.
-        let mut seen = Image::read(&driver.store);
-        seen.blobs.retain(|index, _| driver.image.blobs.contains_key(index));
-        assert_eq!(seen, driver.image, "after {step:?}");
+        let mut actual = Image::read(&driver.store);
+        actual.blobs.retain(|index, _| driver.image.blobs.contains_key(index));
+        assert_eq!(actual, driver.image, "after {step:?}");
     }
     let (sender, receiver) = mpsc::channel();
     driver.store.append(

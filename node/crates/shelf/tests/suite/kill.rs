@@ -14,10 +14,10 @@ use shelf::{LogEntry, OpenOutcome, ReplicaStore, SharedPool, Shelf, ShelfConfig,
 
 const ROUNDS: u64 = 12;
 const REPLICAS: u64 = 3;
-const DIR: &str = "SHELF_KILL_DIR";
+const DIR_ENV: &str = "SHELF_KILL_DIR";
 /// The writer's first line. Earlier output comes from the test harness.
 const READY: &str = "ready";
-const SEED: &str = "SHELF_KILL_SEED";
+const SEED_ENV: &str = "SHELF_KILL_SEED";
 const IDENTITY: ShelfIdentity = ShelfIdentity {
     cluster: ClusterId([1; 16]),
     node: NodeId([2; 16]),
@@ -26,7 +26,7 @@ const IDENTITY: ShelfIdentity = ShelfIdentity {
 
 #[test]
 fn what_was_durable_survives_sigkill() {
-    match std::env::var_os(DIR) {
+    match std::env::var_os(DIR_ENV) {
         Some(dir) => write_forever(&PathBuf::from(dir)),
         None => kill_repeatedly(),
     }
@@ -158,8 +158,8 @@ struct Durable {
 }
 
 fn kill_repeatedly() {
-    let seed: u64 = std::env::var(SEED).map_or(1, |seed| seed.parse().expect("a number"));
-    println!("{ROUNDS} rounds of SIGKILL, {SEED}={seed}");
+    let seed: u64 = std::env::var(SEED_ENV).map_or(1, |seed| seed.parse().expect("a number"));
+    println!("{ROUNDS} rounds of SIGKILL, {SEED_ENV}={seed}");
     let root = tempfile::tempdir().expect("temporary directory");
     for name in ["shelf", "state"] {
         std::fs::create_dir(root.path().join(name)).expect("made");
@@ -191,29 +191,29 @@ fn kill_after(root: &Path, lines: u64, durable: &mut [Durable]) {
     let program = std::env::current_exe().expect("known");
     let mut child = Command::new(program)
         .args(["--exact", "kill::what_was_durable_survives_sigkill", "--nocapture"])
-        .env(DIR, root)
+        .env(DIR_ENV, root)
         .stdout(Stdio::piped())
         .spawn()
         .expect("starts");
     let output = BufReader::new(child.stdout.take().expect("piped"));
-    let mut seen = 0;
+    let mut line_count = 0;
     let output = output
         .lines()
         .skip_while(|line| line.as_ref().is_ok_and(|line| line != READY));
     for line in output {
         let line = line.expect("text");
-        let words: Vec<_> = line.split(' ').collect();
-        if let [what, id, value] = words[..] {
-            let one = &mut durable[id.parse::<usize>().expect("a number") - 1];
+        let fields: Vec<_> = line.split(' ').collect();
+        if let [what, id, value] = fields[..] {
+            let replica_durable = &mut durable[id.parse::<usize>().expect("a number") - 1];
             let value = value.parse().expect("a number");
             match what {
-                "log" => one.log = value,
-                "vote" => one.vote = value,
-                _ => one.purge = value,
+                "log" => replica_durable.log = value,
+                "vote" => replica_durable.vote = value,
+                _ => replica_durable.purge = value,
             }
         }
-        seen += 1;
-        if seen == lines {
+        line_count += 1;
+        if line_count == lines {
             child.kill().expect("killed");
         }
     }

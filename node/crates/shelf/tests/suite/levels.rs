@@ -16,7 +16,7 @@ use crate::rig::{REPLICA, Rig, TIMEOUT};
 fn mark(level: u32) -> LevelMark {
     LevelMark {
         level: Level(level),
-        program: format!("0.{level}.0"),
+        release: format!("0.{level}.0"),
     }
 }
 
@@ -30,12 +30,12 @@ fn identity(format: u8) -> Vec<u8> {
 
 /// Every file below a directory, with its bytes.
 fn image(dir: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
-    let (mut files, mut left) = (BTreeMap::new(), vec![dir.to_owned()]);
-    while let Some(dir) = left.pop() {
+    let (mut files, mut pending_dirs) = (BTreeMap::new(), vec![dir.to_owned()]);
+    while let Some(dir) = pending_dirs.pop() {
         for entry in fs::read_dir(dir).expect("lists") {
             let path = entry.expect("listed").path();
             if path.is_dir() {
-                left.push(path);
+                pending_dirs.push(path);
             } else {
                 let bytes = fs::read(&path).expect("reads");
                 files.insert(path, bytes);
@@ -47,9 +47,9 @@ fn image(dir: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 
 impl Rig {
     /// The configuration of a release that supports the levels up to `max_level`.
-    fn up_to(&self, knows: u32) -> ShelfConfig {
+    fn config_for_level(&self, max_level: u32) -> ShelfConfig {
         ShelfConfig {
-            max_level: Level(knows),
+            max_level: Level(max_level),
             ..self.config()
         }
     }
@@ -78,8 +78,8 @@ fn assert_unmodified(rig: &Rig, config: &ShelfConfig) -> String {
     for error in errors {
         assert_eq!(error.class(), ErrorClass::Newer, "{error}");
     }
-    for found in [examine(config), probe(config, false), probe(config, true)] {
-        let judgement = judge(&[], &[RecoveryEvent::Examined(found)]);
+    for examination in [examine(config), probe(config, false), probe(config, true)] {
+        let judgement = judge(&[], &[RecoveryEvent::Examined(examination)]);
         assert_eq!(judgement.verdict, Verdict::NewerProgram, "{}", judgement.reason);
     }
     rig.init().expect_err("it is a shelf already");
@@ -91,7 +91,7 @@ fn assert_unmodified(rig: &Rig, config: &ShelfConfig) -> String {
 }
 
 #[test]
-fn shelf_at_an_unknown_level_is_untouched_and_opens_in_a_newer_program() {
+fn shelf_at_an_unknown_level_is_untouched_and_opens_in_a_newer_release() {
     let rig = Rig::new();
     assert_eq!(rig.level().expect("reads"), LevelMark::default());
     let (shelf, _) = rig.open_trusted();
@@ -99,12 +99,12 @@ fn shelf_at_an_unknown_level_is_untouched_and_opens_in_a_newer_program() {
     shelf.raise_level(&mark(2)).expect("noted");
     assert!(shelf.close(TIMEOUT));
 
-    let said = assert_unmodified(&rig, &rig.up_to(1));
+    let error_text = assert_unmodified(&rig, &rig.config_for_level(1));
     let reason = "the shelf is at level 2, which needs holdfast 0.2.0 or later";
-    assert!(said.ends_with(reason), "{said}");
+    assert!(error_text.ends_with(reason), "{error_text}");
 
     assert_eq!(rig.level().expect("reads"), mark(2));
-    let Ok(OpenOutcome::Trusted(shelf, _)) = shelf::open(&rig.up_to(2), &rig.pool) else {
+    let Ok(OpenOutcome::Trusted(shelf, _)) = shelf::open(&rig.config_for_level(2), &rig.pool) else {
         panic!("this program knows it")
     };
     assert_eq!(shelf.level(), mark(2));
@@ -115,8 +115,11 @@ fn shelf_at_an_unknown_level_is_untouched_and_opens_in_a_newer_program() {
 fn shelf_of_a_newer_format_is_untouched() {
     let rig = Rig::new();
     fs::write(rig.path("shelf/holdfast-shelf"), identity(3)).expect("written");
-    let said = assert_unmodified(&rig, &rig.config());
-    assert!(said.contains("the shelf has format 3, this program knows 2"), "{said}");
+    let error_text = assert_unmodified(&rig, &rig.config());
+    assert!(
+        error_text.contains("the shelf has format 3, this release supports 2"),
+        "{error_text}"
+    );
     assert_eq!(rig.level().expect_err("newer").class(), ErrorClass::Newer);
 }
 
@@ -128,20 +131,20 @@ fn unreadable_level_is_refused_but_not_classified_as_damage() {
     assert!(shelf.close(TIMEOUT));
     fs::write(rig.path("shelf/level"), [0; 99]).expect("written");
     let before = image(&rig.path("shelf"));
-    let error = shelf::open(&rig.up_to(1), &rig.pool).err().expect("refused");
+    let error = shelf::open(&rig.config_for_level(1), &rig.pool).err().expect("refused");
     assert_eq!(error.class(), ErrorClass::Refused, "{error}");
     assert!(error.to_string().contains("remove the file"), "{error}");
-    let trials: Vec<_> = (0..9)
+    let events: Vec<_> = (0..9)
         .flat_map(|_| {
             [
                 RecoveryEvent::OpenFailed(error.clone()),
-                RecoveryEvent::Examined(examine(&rig.up_to(1))),
+                RecoveryEvent::Examined(examine(&rig.config_for_level(1))),
             ]
         })
         .collect();
-    let judgement = judge(&[], &trials);
+    let judgement = judge(&[], &events);
     assert_eq!(
-        (judgement.verdict, judgement.next),
+        (judgement.verdict, judgement.next_action),
         (Verdict::Unknown, shelf::NextAction::Examine)
     );
     assert!(judgement.reason.contains("remove the file"), "{}", judgement.reason);
@@ -182,20 +185,20 @@ fn opening_a_first_release_shelf_locks_out_that_release() {
     fs::write(rig.path("shelf/holdfast-shelf.tmp"), &identity(2)[..50]).expect("written");
     assert_eq!(rig.level().expect("reads"), LevelMark::default());
 
-    let found_before = fs::File::open(&file).expect("opens");
+    let old_file = fs::File::open(&file).expect("opens");
     let (shelf, verdict) = rig.open_trusted();
     assert_eq!(verdict, RestartVerdict::CleanStop);
     assert_eq!(fs::read(&file).expect("reads"), identity(2));
     // Both the new file and the old one are locked.
     let error = rig.open().err().expect("in use").to_string();
     assert!(error.contains("something else holds its lock"), "{error}");
-    assert!(found_before.try_lock().is_err());
+    assert!(old_file.try_lock().is_err());
     assert!(shelf.close(TIMEOUT));
     assert_eq!(rig.open_trusted().1, RestartVerdict::CleanStop);
 }
 
 #[test]
-fn failed_open_does_not_lock_out_the_older_program() {
+fn failed_open_does_not_lock_out_the_older_release() {
     let rig = Rig::new();
     let file = rig.path("shelf/holdfast-shelf");
     fs::write(&file, identity(1)).expect("written");
@@ -203,15 +206,15 @@ fn failed_open_does_not_lock_out_the_older_program() {
     let mut paths = names.map(|name| name.expect("listed").path());
     let manifest = paths.find(|path| path.to_string_lossy().contains("MANIFEST-"));
     let manifest = manifest.expect("it is there");
-    let good = fs::read(&manifest).expect("reads");
-    let mut bad = good.clone();
-    bad[good.len() / 2] ^= 1;
-    fs::write(&manifest, bad).expect("written");
+    let intact = fs::read(&manifest).expect("reads");
+    let mut corrupted = intact.clone();
+    corrupted[intact.len() / 2] ^= 1;
+    fs::write(&manifest, corrupted).expect("written");
     let error = rig.open().err().expect("damaged");
     assert_eq!(error.class(), ErrorClass::Medium, "{error}");
     assert_eq!(fs::read(&file).expect("reads"), identity(1));
 
-    fs::write(&manifest, good).expect("written");
+    fs::write(&manifest, intact).expect("written");
     drop(rig.open_trusted());
     assert_eq!(fs::read(&file).expect("reads"), identity(2));
 }

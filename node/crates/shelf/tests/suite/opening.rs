@@ -71,8 +71,8 @@ fn only_the_right_directory_on_the_right_node_is_opened() {
         ..rig.config()
     };
     assert!(rig.refusal(&other).contains("belongs to another cluster"));
-    let again = rig.init().expect_err("a shelf already");
-    assert_eq!(again.class(), ErrorClass::Refused);
+    let second_init_error = rig.init().expect_err("a shelf already");
+    assert_eq!(second_init_error.class(), ErrorClass::Refused);
     let (shelf, verdict) = rig.open_trusted();
     assert_eq!(verdict, RestartVerdict::CleanStop);
     assert!(rig.refusal(&rig.config()).contains("lock"), "one process at a time");
@@ -124,7 +124,7 @@ fn clean_shutdown_is_trusted_and_a_crash_is_checked_against_the_mark() {
     assert_eq!(verdict, RestartVerdict::CleanStop);
     let store = shelf.replica(REPLICA).expect("opens");
     append(&store, 3..5).expect("durable");
-    let at_stop = shelf.high_water();
+    let mark_at_stop = shelf.high_water();
     while fs::metadata(rig.path("state").join("marks")).is_err() {
         std::thread::yield_now();
     }
@@ -138,7 +138,7 @@ fn clean_shutdown_is_trusted_and_a_crash_is_checked_against_the_mark() {
         }
     };
     assert!(
-        matches!(verdict, RestartVerdict::Intact { recovered, .. } if recovered == at_stop),
+        matches!(verdict, RestartVerdict::Intact { recovered, .. } if recovered == mark_at_stop),
         "{verdict:?}"
     );
 }
@@ -146,11 +146,11 @@ fn clean_shutdown_is_trusted_and_a_crash_is_checked_against_the_mark() {
 #[test]
 fn open_shelf_has_no_clean_shutdown_marker() {
     let rig = Rig::new();
-    let says_so = || rig.path("shelf/clean-stop").exists();
-    assert!(says_so(), "nobody has used it yet");
+    let has_marker = || rig.path("shelf/clean-stop").exists();
+    assert!(has_marker(), "nobody has used it yet");
     let (shelf, _) = rig.open_trusted();
-    assert!(!says_so());
-    assert!(shelf.close(TIMEOUT) && says_so());
+    assert!(!has_marker());
+    assert!(shelf.close(TIMEOUT) && has_marker());
 }
 
 /// Lets a shelf acknowledge entries 0..10, and then restores the database to its state after entries 0..5.
@@ -168,7 +168,7 @@ fn rolled_back() -> Rig {
     append(&store, 5..10).expect("durable");
     drop(store);
     // The mark is written once a second. A clean shutdown also writes the number.
-    while !rig.mark_is(shelf.high_water()) {
+    while !rig.has_mark(shelf.high_water()) {
         std::thread::yield_now();
     }
     assert!(shelf.close(TIMEOUT));

@@ -32,7 +32,7 @@ impl Rig {
             receiver.recv().expect("called").expect("durable");
         }
         // Only an up-to-date high-water mark reveals missing data.
-        while !rig.mark_is(shelf.high_water()) {
+        while !rig.has_mark(shelf.high_water()) {
             std::thread::yield_now();
         }
         copy_dir(&rig.path("shelf/db"), &rig.path("as it was"));
@@ -67,13 +67,13 @@ fn contents(dir: &Path) -> Vec<(PathBuf, Vec<u8>)> {
     let files = fs::read_dir(dir)
         .expect("lists")
         .map(|file| file.expect("listed").path());
-    let counts = |path: &PathBuf| {
+    let is_included = |path: &PathBuf| {
         !path
             .file_name()
             .is_some_and(|name| name.to_string_lossy().starts_with("LO"))
     };
     let mut files: Vec<_> = files
-        .filter(counts)
+        .filter(is_included)
         .map(|path| (path.clone(), fs::read(path).expect("reads")))
         .collect();
     files.sort();
@@ -289,19 +289,19 @@ fn examination_reports_problems_and_leaves_no_files() {
     let rig = Rig::crashed();
     let names = || fs::read_dir(rig.path("shelf")).expect("lists").count();
     let before = names();
-    let trouble = || {
+    let failed_steps = || {
         let found = examine(&rig.config()).findings;
-        let trouble: Vec<_> = found
+        let failed_steps: Vec<_> = found
             .iter()
             .filter_map(|finding| Some((finding.step.clone(), finding.class()?)))
             .collect();
-        trouble
+        failed_steps
     };
-    assert_eq!(trouble(), []);
+    assert_eq!(failed_steps(), []);
     assert_eq!(names(), before);
 
     fs::rename(rig.path("shelf/db/CURRENT"), rig.path("kept")).expect("renamed");
-    let found = trouble();
+    let found = failed_steps();
     assert!(
         found.len() == 3 && found.iter().all(|(_, class)| *class == ErrorClass::Link),
         "{found:?}"
@@ -313,7 +313,10 @@ fn examination_reports_problems_and_leaves_no_files() {
     let half = bytes.len() / 2;
     (bytes[9], bytes[half + 9]) = (bytes[9] ^ 1, bytes[half + 9] ^ 1);
     fs::write(&identity, bytes).expect("written");
-    assert_eq!(trouble(), [("read the identity twice".to_owned(), ErrorClass::Medium)]);
+    assert_eq!(
+        failed_steps(),
+        [("read the identity twice".to_owned(), ErrorClass::Medium)]
+    );
 }
 
 #[test]
@@ -327,12 +330,12 @@ fn scrub_finds_corruption_in_a_blob_file() {
     let bodies = bodies.expect("a file of bodies");
     let index = LogIndex(ENTRIES / 2);
     let text = format!("entry {index}").repeat(99);
-    let good = piece::encode(text.as_bytes(), PiecePosition::Whole)
+    let intact = piece::encode(text.as_bytes(), PiecePosition::Whole)
         .expect("small")
         .record;
     let mut bytes = fs::read(&bodies).expect("reads");
-    let at = bytes.windows(good.len()).position(|part| part == good);
-    bytes[at.expect("it is there") + good.len() / 2] ^= 1;
+    let at = bytes.windows(intact.len()).position(|part| part == intact);
+    bytes[at.expect("it is there") + intact.len() / 2] ^= 1;
     fs::write(&bodies, &bytes).expect("written");
 
     let (shelf, _) = rig.open_trusted();
@@ -352,14 +355,18 @@ fn scrub_finds_corruption_in_a_blob_file() {
     let store = shelf.replica(REPLICA).expect("opens");
     assert!(store.blob(index).is_err());
     for _reader in 0..2 {
-        store.restore_blob(index, good.clone()).expect("written");
+        store.restore_blob(index, intact.clone()).expect("written");
     }
     assert_eq!((shelf.repaired_recently(), *shelf.repaired_in_use().borrow()), (1, 1));
     let (damaged, report) = scrub();
     assert_eq!((damaged.len(), report.damaged), (0, 0));
     // The damaged bytes are quarantined, although the database refuses to read them.
-    let aside = rig.path("shelf/damaged").join(format!("piece-{REPLICA}-{index}"));
-    let kept = fs::read(aside).expect("kept");
-    let flipped = kept.iter().zip(&good).filter(|(kept, good)| kept != good).count();
-    assert_eq!((kept.len(), flipped), (good.len(), 1));
+    let quarantine_path = rig.path("shelf/damaged").join(format!("piece-{REPLICA}-{index}"));
+    let quarantined = fs::read(quarantine_path).expect("kept");
+    let flipped = quarantined
+        .iter()
+        .zip(&intact)
+        .filter(|(quarantined, intact)| quarantined != intact)
+        .count();
+    assert_eq!((quarantined.len(), flipped), (intact.len(), 1));
 }

@@ -18,8 +18,8 @@ struct CallbackResults(Arc<Mutex<Vec<NamedResult>>>);
 
 impl CallbackResults {
     fn done(&self, name: &'static str) -> Completion {
-        let told = self.0.clone();
-        Box::new(move |result| told.lock().expect("not poisoned").push((name, result)))
+        let results = self.0.clone();
+        Box::new(move |result| results.lock().expect("not poisoned").push((name, result)))
     }
 
     fn names(&self) -> Vec<&'static str> {
@@ -32,8 +32,9 @@ impl CallbackResults {
     }
 
     fn classes(&self) -> Vec<Option<ErrorClass>> {
-        let told = self.0.lock().expect("not poisoned");
-        told.iter()
+        let results = self.0.lock().expect("not poisoned");
+        results
+            .iter()
             .map(|(_, result)| result.as_ref().err().map(ShelfError::class))
             .collect()
     }
@@ -54,8 +55,8 @@ fn blob(index: u64) -> Bytes {
 fn open(disk: &MemDisk) -> (Shelf, ReplicaStore) {
     let shelf = Shelf::simulated(disk.open()).expect("opens");
     let id = ReplicaId(1);
-    let known = shelf.replicas().expect("listed").iter().any(|replica| replica.id == id);
-    let store = if known {
+    let exists = shelf.replicas().expect("listed").iter().any(|replica| replica.id == id);
+    let store = if exists {
         shelf.replica(id)
     } else {
         shelf.create_replica(id, GroupId(9))
@@ -85,12 +86,12 @@ fn reopen(shelf: Shelf, store: ReplicaStore, disk: &MemDisk, crash: Crash) -> (S
 fn entries_are_readable_at_once_and_acknowledged_after_the_sync() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
-    let told = CallbackResults::default();
-    store.append(vec![entry(0, "a"), entry(1, "b")], told.done("append"));
+    let results = CallbackResults::default();
+    store.append(vec![entry(0, "a"), entry(1, "b")], results.done("append"));
     assert_eq!(read(&store, 0..9), [(0, "a".to_owned()), (1, "b".to_owned())]);
-    assert!(told.names().is_empty());
+    assert!(results.names().is_empty());
     shelf.pump();
-    assert_eq!((told.names(), told.classes()), (vec!["append"], vec![None]));
+    assert_eq!((results.names(), results.classes()), (vec!["append"], vec![None]));
     let (_shelf, store) = reopen(shelf, store, &disk, Crash::LoseUnsynced);
     assert_eq!(read(&store, 0..9), [(0, "a".to_owned()), (1, "b".to_owned())]);
 }
@@ -99,14 +100,14 @@ fn entries_are_readable_at_once_and_acknowledged_after_the_sync() {
 fn callbacks_come_in_the_order_of_the_calls() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
-    let told = CallbackResults::default();
-    store.append(vec![entry(0, "a")], told.done("append"));
-    store.save_vote(Bytes::from_static(b"v"), told.done("vote"));
-    store.truncate_after(None, told.done("truncate"));
-    store.append(vec![], told.done("nothing"));
-    store.append(vec![entry(0, "b")], told.done("again"));
+    let results = CallbackResults::default();
+    store.append(vec![entry(0, "a")], results.done("append"));
+    store.save_vote(Bytes::from_static(b"v"), results.done("vote"));
+    store.truncate_after(None, results.done("truncate"));
+    store.append(vec![], results.done("nothing"));
+    store.append(vec![entry(0, "b")], results.done("again"));
     shelf.pump();
-    assert_eq!(told.names(), ["append", "vote", "truncate", "nothing", "again"]);
+    assert_eq!(results.names(), ["append", "vote", "truncate", "nothing", "again"]);
 }
 
 #[test]
@@ -269,19 +270,19 @@ fn reads_are_bounded_by_bytes_and_never_empty() {
 fn failed_sync_fails_all_pending_and_later_operations() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
-    let told = CallbackResults::default();
+    let results = CallbackResults::default();
     disk.set_faults(MemFaults {
         fail_syncs: Some(ErrorClass::Link),
         ..MemFaults::default()
     });
-    store.append(vec![entry(0, "a")], told.done("first"));
-    store.append(vec![entry(1, "b")], told.done("second"));
+    store.append(vec![entry(0, "a")], results.done("first"));
+    store.append(vec![entry(1, "b")], results.done("second"));
     shelf.pump();
     disk.set_faults(MemFaults::default());
-    store.append(vec![entry(2, "c")], told.done("later"));
+    store.append(vec![entry(2, "c")], results.done("later"));
     shelf.pump();
-    assert_eq!(told.names(), ["first", "second", "later"]);
-    assert_eq!(told.classes(), [Some(ErrorClass::Link); 3]);
+    assert_eq!(results.names(), ["first", "second", "later"]);
+    assert_eq!(results.classes(), [Some(ErrorClass::Link); 3]);
     assert_eq!(shelf.failure().expect("failed").epoch(), store.epoch());
     assert!(store.write_state(LogIndex(0), &Batch::new()).is_err());
     assert!(store.read_log(LogIndex(0)..LogIndex(1), 0, false).is_err());
@@ -291,14 +292,14 @@ fn failed_sync_fails_all_pending_and_later_operations() {
 fn appending_out_of_order_is_refused_and_changes_nothing() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
-    let told = CallbackResults::default();
+    let results = CallbackResults::default();
     store.append(vec![entry(0, "a")], ignore());
-    store.append(vec![entry(2, "c")], told.done("hole"));
+    store.append(vec![entry(2, "c")], results.done("hole"));
     store.purge(LogIndex(0), Bytes::new(), ignore());
-    store.truncate_after(None, told.done("below the marker"));
+    store.truncate_after(None, results.done("below the marker"));
     store.append(vec![entry(1, "b")], ignore());
     shelf.pump();
-    assert_eq!(told.classes(), [Some(ErrorClass::Bug); 2]);
+    assert_eq!(results.classes(), [Some(ErrorClass::Bug); 2]);
     assert_eq!(read(&store, 0..9), [(1, "b".to_owned())]);
 }
 
@@ -319,11 +320,11 @@ fn a_transaction_reads_its_own_writes_over_the_view() {
     txn.put("g", "3");
     txn.delete("f");
     txn.emit(7, "event");
-    let rows = |range: KeyRange, reverse: bool, most: usize| {
+    let rows = |range: KeyRange, reverse: bool, row_limit: usize| {
         let mut rows = Vec::new();
         let mut visit = |key: &[u8], value: &[u8]| {
             rows.push(format!("{}{}", key.escape_ascii(), value.escape_ascii()));
-            if rows.len() < most {
+            if rows.len() < row_limit {
                 ControlFlow::Continue(())
             } else {
                 ControlFlow::Break(())
@@ -377,8 +378,8 @@ fn an_install_switches_state_and_keeps_the_log_past_it() {
     shelf.pump();
     let (shelf, store) = reopen(shelf, store, &disk, Crash::KeepAll);
     let staging = store.stage(b"snapshot 2").expect("goes on");
-    let gathered = staging.view().expect("opens").blob(LogIndex(2)).expect("reads");
-    assert_eq!(gathered, None, "it went past the log");
+    let staged = staging.view().expect("opens").blob(LogIndex(2)).expect("reads");
+    assert_eq!(staged, None, "it went past the log");
     staging.put_blobs([(LogIndex(2), blob(2))]).expect("written");
     assert_eq!(
         store.state_view().expect("opens").get(b"old").expect("reads"),
@@ -386,11 +387,11 @@ fn an_install_switches_state_and_keeps_the_log_past_it() {
     );
 
     // Another leader begins to send a different snapshot.
-    let gathered = staging.complete().expect("flushed");
+    let staged = staging.complete().expect("flushed");
     let refused = |begun: Result<shelf::Staging<'_>, ShelfError>| begun.err().map(|error| error.class());
     assert_eq!(refused(store.stage(b"snapshot 3")), Some(ErrorClass::Refused));
     assert!(store.staged(b"snapshot 2").is_none() && store.discard_staged().is_err());
-    gathered.install(LogIndex(3), ignore());
+    staged.install(LogIndex(3), ignore());
     store.append(vec![with_blob(6)], ignore());
     shelf.pump();
     let (_shelf, store) = reopen(shelf, store, &disk, Crash::LoseUnsynced);
@@ -416,21 +417,23 @@ fn only_staged_blobs_are_reused_for_the_next_snapshot() {
     let second = store.stage(b"snapshot 2").expect("stages");
     assert_eq!(second.view().expect("opens").get(b"row").expect("reads"), None);
     // Of the first six blobs this snapshot needs the even ones. Later blobs are handled by another call.
-    let wanted = |index: LogIndex, record: &[u8]| index.0.is_multiple_of(2) && *record == blob(index.0);
-    let stay = second.retain_blobs(LogIndex(0)..LogIndex(6), wanted).expect("sorted");
-    assert!(stay.into_iter().eq([0, 2, 4].map(LogIndex)));
+    let should_retain = |index: LogIndex, record: &[u8]| index.0.is_multiple_of(2) && *record == blob(index.0);
+    let retained = second
+        .retain_blobs(LogIndex(0)..LogIndex(6), should_retain)
+        .expect("sorted");
+    assert!(retained.into_iter().eq([0, 2, 4].map(LogIndex)));
     let view = second.view().expect("opens");
-    let there = (0..9).filter(|index| view.blob(LogIndex(*index)).expect("reads").is_some());
-    assert_eq!(there.collect::<Vec<_>>(), [0, 2, 4, 6, 7, 8]);
+    let present = (0..9).filter(|index| view.blob(LogIndex(*index)).expect("reads").is_some());
+    assert_eq!(present.collect::<Vec<_>>(), [0, 2, 4, 6, 7, 8]);
     drop(view);
 
     // An unreadable blob is dropped together with the blobs after it. The leader sends them again.
     let key = disk.keys(shelf::Column::Blob).remove(1);
     disk.corrupt(shelf::Column::Blob, &key);
-    let stay = second
+    let retained = second
         .retain_blobs(LogIndex(0)..LogIndex(6), |_, _| true)
         .expect("sorted");
-    assert!(stay.len() < 2, "{stay:?}");
+    assert!(retained.len() < 2, "{retained:?}");
     drop(second.complete());
     assert!(store.staged(b"snapshot 2").is_none());
     drop(store.stage(b"snapshot 2").expect("goes on"));
@@ -448,13 +451,13 @@ fn blobs_of_a_retired_replica_stay_readable_until_it_is_removed() {
     shelf.pump();
     let group = store.group();
     shelf.retire_replica(store.id()).expect("retired");
-    let of_group = |id, group| shelf.create_replica(ReplicaId(id), group).expect("created");
-    let (successor, stranger) = (of_group(8, group), of_group(9, GroupId(group.0 + 1)));
-    let left = successor.inactive_replica_views().expect("reads");
-    assert_eq!(left.len(), 1);
-    assert_eq!(left[0].blob(LogIndex(0)).expect("reads"), Some(blob(0)));
-    assert!(stranger.inactive_replica_views().expect("reads").is_empty());
-    drop(left);
+    let create_replica = |id, group| shelf.create_replica(ReplicaId(id), group).expect("created");
+    let (successor, other_group_replica) = (create_replica(8, group), create_replica(9, GroupId(group.0 + 1)));
+    let views = successor.inactive_replica_views().expect("reads");
+    assert_eq!(views.len(), 1);
+    assert_eq!(views[0].blob(LogIndex(0)).expect("reads"), Some(blob(0)));
+    assert!(other_group_replica.inactive_replica_views().expect("reads").is_empty());
+    drop(views);
     shelf.remove_retired(store.id()).expect("removed");
     assert!(successor.inactive_replica_views().expect("reads").is_empty());
 }
@@ -467,9 +470,9 @@ fn retired_ids_cannot_be_reused() {
     shelf.pump();
     assert!(shelf.remove_retired(ReplicaId(1)).is_err(), "it is active");
     shelf.retire_replica(ReplicaId(1)).expect("retired");
-    let told = CallbackResults::default();
-    store.append(vec![entry(1, "b")], told.done("append"));
-    assert_eq!(told.classes(), [Some(ErrorClass::Closed)]);
+    let results = CallbackResults::default();
+    store.append(vec![entry(1, "b")], results.done("append"));
+    assert_eq!(results.classes(), [Some(ErrorClass::Closed)]);
     let (shelf, id) = {
         drop((shelf, store));
         disk.crash(Crash::LoseUnsynced);

@@ -9,7 +9,7 @@ use shelf::{Column, ErrorClass, KeyRange, LogEntry, MemDisk, MemFaults, ReplicaS
 const ROWS: u64 = 1_000;
 
 /// A shelf with a replica that has one entry with a blob, and state.
-fn written() -> (MemDisk, Shelf, ReplicaStore) {
+fn populated_shelf() -> (MemDisk, Shelf, ReplicaStore) {
     let disk = MemDisk::new("m");
     let shelf = Shelf::simulated(disk.open()).expect("opens");
     let store = shelf.create_replica(ReplicaId(1), GroupId(1)).expect("created");
@@ -40,7 +40,7 @@ fn misread(disk: &MemDisk, misreads: u32) {
 
 #[test]
 fn misread_records_an_incident_but_returns_no_error() {
-    let (disk, shelf, store) = written();
+    let (disk, shelf, store) = populated_shelf();
     let view = store.state_view().expect("opens");
     misread(&disk, 2);
     let value = view.get(&7_u64.to_be_bytes()).expect("right at the third reading");
@@ -64,7 +64,7 @@ fn misread_records_an_incident_but_returns_no_error() {
 
 #[test]
 fn scan_resumes_after_the_last_row_on_a_misread() {
-    let (disk, shelf, store) = written();
+    let (disk, shelf, store) = populated_shelf();
     let view = store.state_view().expect("opens");
     for reverse in [false, true] {
         let mut rows = Vec::new();
@@ -90,21 +90,21 @@ fn scan_resumes_after_the_last_row_on_a_misread() {
 
 #[test]
 fn scan_does_not_resume_after_break() {
-    let (disk, _shelf, store) = written();
+    let (disk, _shelf, store) = populated_shelf();
     misread(&disk, 1);
-    let mut seen = 0;
+    let mut visited_rows = 0;
     let mut visit = |_: &[u8], _: &[u8]| {
-        seen += 1;
+        visited_rows += 1;
         ControlFlow::Break(())
     };
     let view = store.state_view().expect("opens");
     view.scan(&KeyRange::all(), &mut visit).expect("reads");
-    assert_eq!(seen, 1);
+    assert_eq!(visited_rows, 1);
 }
 
 #[test]
 fn unreadable_state_fails_the_shelf_but_an_unreadable_blob_does_not() {
-    let (disk, shelf, store) = written();
+    let (disk, shelf, store) = populated_shelf();
     for key in disk.keys(Column::Blob) {
         disk.corrupt(Column::Blob, &key);
     }
@@ -117,9 +117,9 @@ fn unreadable_state_fails_the_shelf_but_an_unreadable_blob_does_not() {
     assert_eq!(shelf.repaired_recently(), 1);
     // A blob that arrived marked as lost does not count against this disk.
     store.restore_blob(LogIndex(0), piece::lost()).expect("written");
-    let mended = shelf.repaired_recently();
+    let repaired = shelf.repaired_recently();
     store.restore_blob(LogIndex(0), good).expect("written");
-    assert_eq!(shelf.repaired_recently(), mended);
+    assert_eq!(shelf.repaired_recently(), repaired);
 
     let key = disk.keys(Column::State).remove(3);
     disk.corrupt(Column::State, &key);
@@ -133,7 +133,7 @@ fn unreadable_state_fails_the_shelf_but_an_unreadable_blob_does_not() {
 
 #[test]
 fn persistent_link_error_fails_the_shelf_for_any_column() {
-    let (disk, shelf, store) = written();
+    let (disk, shelf, store) = populated_shelf();
     disk.set_faults(MemFaults {
         fail_reads: Some(ErrorClass::Link),
         ..MemFaults::default()
@@ -144,7 +144,7 @@ fn persistent_link_error_fails_the_shelf_for_any_column() {
 
 #[test]
 fn failure_while_opening_a_replica_does_not_deadlock() {
-    let (disk, shelf, store) = written();
+    let (disk, shelf, store) = populated_shelf();
     drop((store, shelf));
     let shelf = Shelf::simulated(disk.open()).expect("opens");
     for key in disk.keys(Column::Log) {

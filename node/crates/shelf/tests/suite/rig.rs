@@ -84,14 +84,14 @@ impl Rig {
     }
 
     /// Whether the state directory has this high-water mark.
-    pub(crate) fn mark_is(&self, wanted: u64) -> bool {
+    pub(crate) fn has_mark(&self, expected: u64) -> bool {
         let Ok(files) = fs::read_dir(self.path("state/marks")) else {
             return false;
         };
         files.flatten().any(|file| {
             let bytes = fs::read(file.path()).unwrap_or_default();
             // The batch number in each of the two slots, see docs/developer/formats.md.
-            let slots = [25, 4096 + 25].map(|at| bytes.get(at..at + 8) == Some(wanted.to_le_bytes().as_slice()));
+            let slots = [25, 4096 + 25].map(|at| bytes.get(at..at + 8) == Some(expected.to_le_bytes().as_slice()));
             slots.contains(&true)
         })
     }

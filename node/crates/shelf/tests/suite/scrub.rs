@@ -13,7 +13,7 @@ fn open(disk: &MemDisk) -> Shelf {
     Shelf::simulated(disk.open()).expect("opens")
 }
 
-fn written() -> MemDisk {
+fn populated_disk() -> MemDisk {
     let disk = MemDisk::new("m");
     let shelf = open(&disk);
     for id in REPLICAS {
@@ -55,7 +55,7 @@ fn scrub(shelf: &Shelf) -> (Vec<DamagedPiece>, ScrubReport) {
 
 #[test]
 fn damaged_pieces_are_found_one_by_one_and_the_rest_is_read() {
-    let disk = written();
+    let disk = populated_disk();
     let shelf = open(&disk);
     assert_eq!(shelf.last_scrub().expect("reads"), None);
     let (damaged, healthy) = scrub(&shelf);
@@ -80,17 +80,17 @@ fn damaged_pieces_are_found_one_by_one_and_the_rest_is_read() {
         .restore_blob(LogIndex(5), Bytes::from_static(b"other bytes"))
         .expect("written");
     let (damaged, report) = scrub(&shelf);
-    let mut wanted = bad.to_vec();
-    wanted.insert(3, piece(1, 5));
-    assert_eq!(damaged, wanted);
+    let mut expected = bad.to_vec();
+    expected.insert(3, piece(1, 5));
+    assert_eq!(damaged, expected);
     assert_eq!((report.damaged, report.repaired), (5, 0));
     assert_eq!(shelf.last_scrub().expect("reads"), Some(report));
     assert!(shelf.failure().is_none());
 }
 
 #[test]
-fn a_piece_of_a_newer_program_is_not_damaged() {
-    let disk = written();
+fn a_piece_of_a_newer_release_is_not_damaged() {
+    let disk = populated_disk();
     for (at, unknown) in [(0, 2), (1, 3), (2, 1)] {
         // Change the record's version, its codec, or the id of its encryption key.
         disk.alter(Column::Blob, &disk.keys(Column::Blob)[at], |record| {
@@ -103,16 +103,16 @@ fn a_piece_of_a_newer_program_is_not_damaged() {
 
 #[test]
 fn only_repaired_pieces_are_counted_and_only_once() {
-    let disk = written();
+    let disk = populated_disk();
     let keys = disk.keys(Column::Blob);
     let bad = [&keys[0], &keys[1]];
     bad.iter().for_each(|key| disk.corrupt(Column::Blob, key));
     let shelf = open(&disk);
     let store = shelf.replica(REPLICAS[0]).expect("opens");
     let good = record_of(1);
-    let mut begun = shelf.scrub(u64::MAX).expect("begins");
+    let mut running_scrub = shelf.scrub(u64::MAX).expect("begins");
     let found = loop {
-        match begun.step().expect("reads") {
+        match running_scrub.step().expect("reads") {
             ScrubStep::Page(found) if found.is_empty() => {}
             ScrubStep::Page(found) => break found,
             ScrubStep::Finished(report) => panic!("it found nothing: {report:?}"),
@@ -120,10 +120,10 @@ fn only_repaired_pieces_are_counted_and_only_once() {
     };
     assert_eq!(found[0].index, LogIndex(1));
     store.restore_blob(LogIndex(1), good).expect("written");
-    begun.record_repair();
+    running_scrub.record_repair();
     assert_eq!(*shelf.repaired_in_use().borrow(), 0, "the scrub reports it");
     // The scrub stops before the next page. This page is read again, and only pieces that are still damaged count.
-    drop((begun, store, shelf));
+    drop((running_scrub, store, shelf));
     let shelf = open(&disk);
     assert!(shelf.is_scrub_in_progress().expect("reads"));
     let (_, report) = scrub(&shelf);
@@ -133,7 +133,7 @@ fn only_repaired_pieces_are_counted_and_only_once() {
 
 #[test]
 fn scrub_request_survives_a_restart() {
-    let disk = written();
+    let disk = populated_disk();
     let shelf = open(&disk);
     assert!(!shelf.is_scrub_in_progress().expect("reads"));
     shelf.request_scrub().expect("noted");
@@ -144,14 +144,14 @@ fn scrub_request_survives_a_restart() {
 
 #[test]
 fn scrub_resumes_at_its_saved_position() {
-    let disk = written();
+    let disk = populated_disk();
     let whole = scrub(&open(&disk)).1;
     let shelf = open(&disk);
-    let mut begun = shelf.scrub(u64::MAX).expect("begins");
+    let mut running_scrub = shelf.scrub(u64::MAX).expect("begins");
     for _ in 0..6 {
-        assert!(matches!(begun.step().expect("reads"), ScrubStep::Page(_)));
+        assert!(matches!(running_scrub.step().expect("reads"), ScrubStep::Page(_)));
     }
-    drop((begun, shelf));
+    drop((running_scrub, shelf));
     let (_, report) = scrub(&open(&disk));
     // Records about the scrub itself are rows, too.
     assert!(
@@ -162,7 +162,7 @@ fn scrub_resumes_at_its_saved_position() {
 
 #[test]
 fn damaged_state_fails_the_shelf() {
-    let disk = written();
+    let disk = populated_disk();
     let shelf = open(&disk);
     let key = disk.keys(Column::Log).remove(7);
     disk.corrupt(Column::Log, &key);

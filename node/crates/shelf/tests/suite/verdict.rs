@@ -27,8 +27,8 @@ fn an_overwritten_table_is_damage_as_soon_as_it_fails_after_a_reopening() {
     bytes[50_000..52_000].fill(0x55);
     fs::write(table, bytes).expect("written");
 
-    let mut trials = Vec::new();
-    for wanted in [
+    let mut events = Vec::new();
+    for expected in [
         (Verdict::Unknown, NextAction::Open),
         (Verdict::MediaDamage, NextAction::GiveUp),
     ] {
@@ -38,9 +38,9 @@ fn an_overwritten_table_is_damage_as_soon_as_it_fails_after_a_reopening() {
         drop(scrub);
         let (failure, incidents) = (shelf.failure().expect("it has failed"), shelf.incidents());
         assert!(shelf.close(TIMEOUT));
-        let looked = RecoveryEvent::Examined(examine(&rig.config()));
-        trials.extend([RecoveryEvent::Opened(opened), RecoveryEvent::Failed(failure), looked]);
-        let judged = judge(&incidents, &trials);
-        assert_eq!((judged.verdict, judged.next), wanted, "{trials:?}");
+        let examined = RecoveryEvent::Examined(examine(&rig.config()));
+        events.extend([RecoveryEvent::Opened(opened), RecoveryEvent::Failed(failure), examined]);
+        let judgement = judge(&incidents, &events);
+        assert_eq!((judgement.verdict, judgement.next_action), expected, "{events:?}");
     }
 }

@@ -16,7 +16,7 @@ use crate::line_ends::LineEnds;
 #[derive(Debug)]
 pub(super) struct Body {
     /// Encoded bytes that are ready to send.
-    pub(super) ready: BytesMut,
+    pub(super) output: BytesMut,
     line_ends: LineEnds,
     stuffs_dots: bool,
     is_at_line_start: bool,
@@ -25,13 +25,13 @@ pub(super) struct Body {
 }
 
 impl Body {
-    pub(super) fn new(offered: &Extensions, is_utf8: bool) -> Self {
+    pub(super) fn new(extensions: &Extensions, is_utf8: bool) -> Self {
         Self {
-            ready: BytesMut::new(),
+            output: BytesMut::new(),
             line_ends: LineEnds::default(),
-            stuffs_dots: !offered.chunking,
+            stuffs_dots: !extensions.chunking,
             is_at_line_start: true,
-            needs_ascii_header: is_utf8 && !offered.utf8,
+            needs_ascii_header: is_utf8 && !extensions.utf8,
         }
     }
 
@@ -59,24 +59,24 @@ impl Body {
     }
 
     fn repair(&mut self, bytes: &[u8]) {
-        let sound = self.line_ends.repair(bytes);
-        self.put(&sound);
+        let repaired = self.line_ends.repair(bytes);
+        self.put(&repaired);
     }
 
-    fn put(&mut self, sound: &[u8]) {
-        let Some(last) = sound.last() else { return };
+    fn put(&mut self, repaired: &[u8]) {
+        let Some(last) = repaired.last() else { return };
         let mut from = 0;
         if self.stuffs_dots {
-            let first = (self.is_at_line_start && sound[0] == b'.').then_some(0);
+            let first = (self.is_at_line_start && repaired[0] == b'.').then_some(0);
             for dot in first
                 .into_iter()
-                .chain(memmem::find_iter(sound, b"\n.").map(|end| end + 1))
+                .chain(memmem::find_iter(repaired, b"\n.").map(|end| end + 1))
             {
-                self.ready.put_slice(&sound[from..=dot]);
+                self.output.put_slice(&repaired[from..=dot]);
                 from = dot;
             }
         }
-        self.ready.put_slice(&sound[from..]);
+        self.output.put_slice(&repaired[from..]);
         self.is_at_line_start = *last == b'\n';
     }
 }

@@ -25,26 +25,26 @@ pub struct Envelope<'a> {
 }
 
 impl Envelope<'_> {
-    pub(super) fn mail(&self, offered: &Extensions) -> Result<String, UnmetRequirement> {
+    pub(super) fn mail_command(&self, extensions: &Extensions) -> Result<String, UnmetRequirement> {
         let mut line = format!("MAIL FROM:{}", self.sender);
-        if !line.is_ascii() && !offered.utf8 {
+        if !line.is_ascii() && !extensions.utf8 {
             return Err(UnmetRequirement::Utf8Address);
         }
-        if let Some(max) = offered.bytes_max.filter(|max| self.bytes > max.get()) {
+        if let Some(max) = extensions.bytes_max.filter(|max| self.bytes > max.get()) {
             return Err(UnmetRequirement::Room(max.get()));
         }
         let has_utf8 = !line.is_ascii() || self.recipients.iter().any(|(mailbox, _)| !mailbox.local().is_ascii());
-        if offered.size {
+        if extensions.size {
             line += &format!(" SIZE={}", self.bytes);
         }
         // The message has not been read yet. ASCII is also valid as 8BITMIME.
-        if offered.eight_bit {
+        if extensions.eight_bit {
             line += " BODY=8BITMIME";
         }
-        if offered.utf8 && (self.is_utf8 || has_utf8) {
+        if extensions.utf8 && (self.is_utf8 || has_utf8) {
             line += " SMTPUTF8";
         }
-        if offered.dsn {
+        if extensions.dsn {
             line += match self.dsn.returned {
                 Some(Returned::Header) => " RET=HDRS",
                 Some(Returned::Full) => " RET=FULL",
@@ -58,14 +58,17 @@ impl Envelope<'_> {
     }
 }
 
-pub(super) fn rcpt((mailbox, dsn): &(Mailbox, RecipientDsn), offered: &Extensions) -> Result<String, UnmetRequirement> {
+pub(super) fn rcpt_command(
+    (mailbox, dsn): &(Mailbox, RecipientDsn),
+    extensions: &Extensions,
+) -> Result<String, UnmetRequirement> {
     let mut line = format!("RCPT TO:<{mailbox}>");
-    if !line.is_ascii() && !offered.utf8 {
+    if !line.is_ascii() && !extensions.utf8 {
         return Err(UnmetRequirement::Utf8Address);
     }
-    if offered.dsn {
+    if extensions.dsn {
         if let Some(notify) = dsn.notify {
-            line += &format!(" NOTIFY={}", events(notify));
+            line += &format!(" NOTIFY={}", notify_value(notify));
         }
         if let Some(original) = &dsn.original {
             line += &format!(" ORCPT={}", xtext(original));
@@ -74,31 +77,31 @@ pub(super) fn rcpt((mailbox, dsn): &(Mailbox, RecipientDsn), offered: &Extension
     Ok(line)
 }
 
-fn events(notify: Notify) -> String {
+fn notify_value(notify: Notify) -> String {
     let all = [
         (notify.success, "SUCCESS"),
         (notify.failure, "FAILURE"),
         (notify.delay, "DELAY"),
     ];
-    let wanted = Vec::from_iter(
+    let keywords = Vec::from_iter(
         all.into_iter()
             .filter_map(|(is_wanted, name)| is_wanted.then_some(name)),
     );
-    if wanted.is_empty() {
+    if keywords.is_empty() {
         "NEVER".to_owned()
     } else {
-        wanted.join(",")
+        keywords.join(",")
     }
 }
 
 /// Encodes text as xtext (RFC 3461 4).
 fn xtext(text: &str) -> String {
-    let mut written = String::with_capacity(text.len());
+    let mut encoded = String::with_capacity(text.len());
     for byte in text.bytes() {
         match char::from(byte) {
-            letter @ '!'..='~' if !matches!(letter, '+' | '=') => written.push(letter),
-            _ => write!(written, "+{byte:02X}").expect("writing to a string succeeds"),
+            letter @ '!'..='~' if !matches!(letter, '+' | '=') => encoded.push(letter),
+            _ => write!(encoded, "+{byte:02X}").expect("writing to a string succeeds"),
         }
     }
-    written
+    encoded
 }

@@ -22,24 +22,24 @@ pub(super) struct Extensions {
 }
 
 impl Extensions {
-    pub(super) fn of(reply: &Reply) -> Self {
+    pub(super) fn from_reply(reply: &Reply) -> Self {
         let mut offered = Self::default();
         // The first line has the server's name.
         for line in reply.lines().skip(1).map(str::to_ascii_uppercase) {
             // Old servers write `AUTH=LOGIN`.
-            let mut words = line.split([' ', '=']).filter(|word| !word.is_empty());
-            match words.next().unwrap_or_default() {
+            let mut tokens = line.split([' ', '=']).filter(|word| !word.is_empty());
+            match tokens.next().unwrap_or_default() {
                 "STARTTLS" => offered.starttls = true,
                 "PIPELINING" => offered.pipelining = true,
                 "CHUNKING" => offered.chunking = true,
                 "8BITMIME" => offered.eight_bit = true,
                 "SMTPUTF8" => offered.utf8 = true,
                 "DSN" => offered.dsn = true,
-                "SIZE" => (offered.size, offered.bytes_max) = (true, words.next().and_then(|max| max.parse().ok())),
+                "SIZE" => (offered.size, offered.bytes_max) = (true, tokens.next().and_then(|max| max.parse().ok())),
                 "AUTH" => {
-                    offered.auth_plain |= words.clone().any(|word| word == "PLAIN");
-                    offered.auth_xoauth2 |= words.clone().any(|word| word == "XOAUTH2");
-                    offered.auth_login |= words.any(|word| word == "LOGIN");
+                    offered.auth_plain |= tokens.clone().any(|word| word == "PLAIN");
+                    offered.auth_xoauth2 |= tokens.clone().any(|word| word == "XOAUTH2");
+                    offered.auth_login |= tokens.any(|word| word == "LOGIN");
                 }
                 _ => {}
             }

@@ -5,7 +5,7 @@ use base64::engine::general_purpose::STANDARD;
 use mail_model::Secret;
 
 use super::extensions::Extensions;
-use super::{Client, Due, Failure, Login, Phase, Reply, Tls};
+use super::{Client, Failure, Login, PendingCommand, Phase, Reply, Tls};
 use crate::limits::AUTH_SENT_BYTES_MAX;
 
 /// The command that a reply belongs to.
@@ -39,30 +39,30 @@ impl Client {
         self.greet("EHLO", Command::Ehlo);
     }
 
-    pub(super) fn open_on(&mut self, command: Command, reply: Reply) {
+    pub(super) fn handle_opening_reply(&mut self, command: Command, reply: Reply) {
         match (command, reply.code(), &self.config.login) {
             (Command::Connect, 220, _) if self.skips_ehlo => self.greet("HELO", Command::Helo),
             (Command::Connect, 220, _) => self.greet("EHLO", Command::Ehlo),
             (Command::Ehlo, 250, _) => {
-                self.extensions = Extensions::of(&reply);
-                self.secure();
+                self.extensions = Extensions::from_reply(&reply);
+                self.start_tls_or_log_in();
             }
             // RFC 5321 3.2.
             (Command::Ehlo, 500.., _) => self.greet("HELO", Command::Helo),
-            (Command::Helo, 250, _) => self.secure(),
+            (Command::Helo, 250, _) => self.start_tls_or_log_in(),
             (Command::Connect | Command::Ehlo | Command::Helo, ..) => self.fail(Failure::Refused(reply)),
             (Command::StartTls, 220, _) => self.phase = Phase::Handshake,
             (Command::StartTls, ..) => self.log_in(Some(reply)),
             (Command::AuthLogin, 334, Some(Login::Password(user, _))) => {
-                self.ask(&STANDARD.encode(user), Command::User)
+                self.send_opening_command(&STANDARD.encode(user), Command::User)
             }
             (Command::User, 334, Some(Login::Password(_, password))) => {
-                self.ask(&STANDARD.encode(password.expose()), Command::Password);
+                self.send_opening_command(&STANDARD.encode(password.expose()), Command::Password);
             }
             (Command::AuthToken, 334, Some(Login::Token(user, token))) => {
-                self.ask(&xoauth2(user, token), Command::Token)
+                self.send_opening_command(&xoauth2(user, token), Command::Token)
             }
-            (Command::Token, 334, _) => self.ask("", Command::TokenRefused),
+            (Command::Token, 334, _) => self.send_opening_command("", Command::TokenRefused),
             (Command::Password | Command::Token, 235, _) => self.phase = Phase::Ready,
             (
                 Command::AuthLogin
@@ -77,16 +77,16 @@ impl Client {
     }
 
     fn greet(&mut self, verb: &str, command: Command) {
-        self.ask(&format!("{verb} {}", self.config.helo), command);
+        self.send_opening_command(&format!("{verb} {}", self.config.helo), command);
     }
 
-    fn ask(&mut self, line: &str, command: Command) {
-        self.say(line, Due::Opening(command));
+    fn send_opening_command(&mut self, line: &str, command: Command) {
+        self.write_command(line, PendingCommand::Opening(command));
     }
 
-    fn secure(&mut self) {
+    fn start_tls_or_log_in(&mut self) {
         if self.extensions.starttls && matches!(self.config.tls, Tls::IfOffered | Tls::Required) {
-            self.ask("STARTTLS", Command::StartTls);
+            self.send_opening_command("STARTTLS", Command::StartTls);
         } else {
             self.log_in(None);
         }
@@ -102,16 +102,18 @@ impl Client {
             (Tls::Active, Some(Login::Token(user, token))) if self.extensions.auth_xoauth2 => {
                 let line = format!("AUTH XOAUTH2 {}", xoauth2(user, token));
                 match line.len() + "\r\n".len() <= AUTH_SENT_BYTES_MAX {
-                    true => self.ask(&line, Command::Token),
-                    false => self.ask("AUTH XOAUTH2", Command::AuthToken),
+                    true => self.send_opening_command(&line, Command::Token),
+                    false => self.send_opening_command("AUTH XOAUTH2", Command::AuthToken),
                 }
             }
             (Tls::Active, Some(Login::Token(..))) => self.fail(Failure::NoTokenMechanism),
             (Tls::Active, Some(Login::Password(user, password))) if self.extensions.auth_plain => {
                 let response = STANDARD.encode(format!("\0{user}\0{}", password.expose()));
-                self.ask(&format!("AUTH PLAIN {response}"), Command::Password);
+                self.send_opening_command(&format!("AUTH PLAIN {response}"), Command::Password);
             }
-            (Tls::Active, Some(_)) if self.extensions.auth_login => self.ask("AUTH LOGIN", Command::AuthLogin),
+            (Tls::Active, Some(_)) if self.extensions.auth_login => {
+                self.send_opening_command("AUTH LOGIN", Command::AuthLogin)
+            }
             (Tls::Active, Some(_)) => self.fail(Failure::NoMechanism),
         }
     }

@@ -6,16 +6,16 @@ use super::Reply;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
     /// The server accepted the message with this reply.
-    Taken(Reply),
+    Accepted(Reply),
     /// The server rejected the message, temporarily (4xx) or permanently (5xx).
     Refused(Reply),
     /// The transaction had too many recipients. It decided the outcome of at least one recipient, and this recipient can be
     /// retried in another transaction.
-    Left,
+    TooManyRecipients,
     /// The server cannot handle this message.
     Unfit(UnmetRequirement),
     /// The connection ended before the outcome was known.
-    CutOff {
+    Interrupted {
         /// Why the connection ended.
         failure: Failure,
         /// Whether the whole message had been sent. If so, the server may have accepted it.

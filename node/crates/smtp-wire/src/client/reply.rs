@@ -8,7 +8,7 @@ use mail_model::StatusCode;
 use memchr::memchr;
 
 use super::Failure;
-use crate::limits::{REPLY_KEPT_BYTES_MAX, REPLY_READ_BYTES_MAX};
+use crate::limits::{REPLY_READ_BYTES_MAX, REPLY_STORED_BYTES_MAX};
 
 /// One reply of another server.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,8 +29,8 @@ impl Reply {
     #[must_use]
     pub fn status(&self) -> StatusCode {
         let class = (self.code / 100) as u8;
-        let written = self.lines().next().and_then(|line| Some(split_status(line)?.0));
-        written
+        let parsed = self.lines().next().and_then(|line| Some(split_status(line)?.0));
+        parsed
             .filter(|status| status.0 == class)
             .unwrap_or(StatusCode(class, 0, 0))
     }
@@ -43,16 +43,16 @@ impl Reply {
 /// Formats the reply as one line of at most [`REPLY_STORED_BYTES_MAX`] bytes, as in `550 5.1.1 no such user`.
 impl fmt::Display for Reply {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut words = self.code.to_string();
+        let mut formatted = self.code.to_string();
         for (number, line) in self.lines().enumerate() {
             let repeated = split_status(line).filter(|_| number > 0);
             let line = repeated.map_or(line, |(_, rest)| rest).trim();
             if !line.is_empty() {
-                words.extend([" ", line]);
+                formatted.extend([" ", line]);
             }
         }
-        words.truncate(REPLY_KEPT_BYTES_MAX);
-        f.write_str(&words)
+        formatted.truncate(REPLY_STORED_BYTES_MAX);
+        f.write_str(&formatted)
     }
 }
 
@@ -70,8 +70,8 @@ pub(super) struct ReplyReader {
     /// The current, incomplete line.
     line: Vec<u8>,
     /// The earlier lines of the current reply.
-    begun: Option<Reply>,
-    bytes: usize,
+    partial_reply: Option<Reply>,
+    reply_bytes: usize,
 }
 
 impl ReplyReader {
@@ -79,8 +79,8 @@ impl ReplyReader {
     pub(super) fn read(&mut self, input: &mut &[u8]) -> Result<Option<Reply>, Failure> {
         let (piece, rest) = input.split_at(memchr(b'\n', input).map_or(input.len(), |end| end + 1));
         *input = rest;
-        self.bytes += piece.len();
-        if self.bytes > REPLY_READ_BYTES_MAX {
+        self.reply_bytes += piece.len();
+        if self.reply_bytes > REPLY_READ_BYTES_MAX {
             return Err(Failure::EndlessReply);
         }
         self.line.extend_from_slice(piece);
@@ -89,19 +89,19 @@ impl ReplyReader {
         }
         let line = printable(self.line.trim_ascii_end());
         self.line.clear();
-        let garbled = || Failure::Garbled(line.chars().take(REPLY_KEPT_BYTES_MAX / 4).collect());
+        let garbled = || Failure::Garbled(line.chars().take(REPLY_STORED_BYTES_MAX / 4).collect());
         let (code, is_last, text) = split_line(&line).ok_or_else(garbled)?;
-        let text = match self.begun.take() {
+        let text = match self.partial_reply.take() {
             None => text.to_owned(),
-            Some(begun) if begun.code == code => begun.text + "\n" + text,
+            Some(partial) if partial.code == code => partial.text + "\n" + text,
             // The lines have different codes, so the reply is ambiguous.
             Some(_) => return Err(garbled()),
         };
         if is_last {
-            self.bytes = 0;
+            self.reply_bytes = 0;
             return Ok(Some(Reply { code, text }));
         }
-        self.begun = Some(Reply { code, text });
+        self.partial_reply = Some(Reply { code, text });
         Ok(None)
     }
 }

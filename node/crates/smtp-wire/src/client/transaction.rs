@@ -9,8 +9,8 @@ use bytes::BufMut;
 
 use super::body::Body;
 use super::envelope::{self, Envelope};
-use super::{Client, Due, Failure, Outcome, Phase, Reply};
-use crate::limits::{CHUNKS_UNANSWERED_MAX, RECIPIENTS_SENT_MAX, SENT_AT_ONCE_BYTES};
+use super::{Client, Failure, Outcome, PendingCommand, Phase, Reply};
+use crate::limits::{CHUNKS_UNANSWERED_MAX, RECIPIENTS_SENT_MAX, SEND_BUFFER_BYTES};
 
 /// The command that a reply belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,7 +27,7 @@ pub(super) enum Command {
 #[derive(Debug)]
 pub(super) struct Transaction {
     /// Commands that are not written yet.
-    lines: VecDeque<(String, Command)>,
+    unsent_commands: VecDeque<(String, Command)>,
     /// The outcome for each recipient. `None` while the recipient may still get the message.
     outcomes: Vec<Option<Outcome>>,
     has_accepted: bool,
@@ -45,29 +45,29 @@ impl Transaction {
 
     /// Sets `outcome` for all recipients that have none yet.
     fn settle(&mut self, outcome: &Outcome) {
-        for open in self.outcomes.iter_mut().filter(|outcome| outcome.is_none()) {
-            *open = Some(outcome.clone());
+        for undecided in self.outcomes.iter_mut().filter(|outcome| outcome.is_none()) {
+            *undecided = Some(outcome.clone());
         }
     }
 
-    pub(super) fn cut_off(mut self, failure: &Failure) -> Vec<Outcome> {
+    pub(super) fn abort(mut self, failure: &Failure) -> Vec<Outcome> {
         // A server that refuses has not accepted the message.
         let is_in_doubt = self.is_complete && !matches!(failure, Failure::Refused(_));
         let failure = failure.clone();
-        self.settle(&Outcome::CutOff { failure, is_in_doubt });
+        self.settle(&Outcome::Interrupted { failure, is_in_doubt });
         self.outcomes.into_iter().flatten().collect()
     }
 
-    fn answer_rcpt(&mut self, at: usize, reply: Reply) {
+    fn handle_rcpt_refusal(&mut self, index: usize, reply: Reply) {
         // RFC 5321 4.5.3.1.10: old servers send 552 instead of 452. Without an enhanced code, a full mailbox looks the same.
         // Retrying in another transaction distinguishes the two.
         let status = reply.status();
         let is_too_many = matches!(reply.code(), 452 | 552) && matches!((status.1, status.2), (0, 0) | (5, 3));
         let outcome = match is_too_many && self.has_accepted {
-            true => Outcome::Left,
+            true => Outcome::TooManyRecipients,
             false => Outcome::Refused(reply),
         };
-        self.outcomes[at].get_or_insert(outcome);
+        self.outcomes[index].get_or_insert(outcome);
     }
 }
 
@@ -78,19 +78,21 @@ impl Client {
     /// Panics unless the client [is ready](Self::is_ready).
     pub fn begin(&mut self, envelope: &Envelope<'_>) {
         assert!(self.is_ready(), "a transaction needs a connection that is ready");
-        let mail = envelope.mail(&self.extensions);
+        let mail = envelope.mail_command(&self.extensions);
         let mut lines = VecDeque::new();
         let mut outcomes = Vec::with_capacity(envelope.recipients.len());
-        for (at, recipient) in envelope.recipients.iter().enumerate() {
-            let fit = mail.as_ref().map_err(|lack| *lack);
-            outcomes.push(match fit.and_then(|_| envelope::rcpt(recipient, &self.extensions)) {
-                Err(lack) => Some(Outcome::Unfit(lack)),
-                Ok(_) if lines.len() == RECIPIENTS_SENT_MAX => Some(Outcome::Left),
-                Ok(line) => {
-                    lines.push_back((line, Command::Rcpt(at)));
-                    None
-                }
-            });
+        for (index, recipient) in envelope.recipients.iter().enumerate() {
+            let mail_result = mail.as_ref().map_err(|unmet| *unmet);
+            outcomes.push(
+                match mail_result.and_then(|_| envelope::rcpt_command(recipient, &self.extensions)) {
+                    Err(unmet) => Some(Outcome::Unfit(unmet)),
+                    Ok(_) if lines.len() == RECIPIENTS_SENT_MAX => Some(Outcome::TooManyRecipients),
+                    Ok(line) => {
+                        lines.push_back((line, Command::Rcpt(index)));
+                        None
+                    }
+                },
+            );
         }
         lines.push_front((mail.unwrap_or_default(), Command::Mail));
         if self.needs_reset {
@@ -99,8 +101,8 @@ impl Client {
         if !self.extensions.chunking {
             lines.push_back(("DATA".to_owned(), Command::Data));
         }
-        self.go_on(Box::new(Transaction {
-            lines,
+        self.advance_transaction(Box::new(Transaction {
+            unsent_commands: lines,
             outcomes,
             has_accepted: false,
             is_streaming: false,
@@ -114,12 +116,12 @@ impl Client {
     /// # Panics
     /// Panics unless the step is [`Content`](super::Step::Content).
     pub fn content(&mut self, bytes: &[u8]) {
-        let transaction = self.streaming();
-        if let Err(lack) = transaction.body.push(bytes) {
-            transaction.settle(&Outcome::Unfit(lack));
+        let transaction = self.streaming_transaction();
+        if let Err(unmet) = transaction.body.push(bytes) {
+            transaction.settle(&Outcome::Unfit(unmet));
             // Closing the connection is the only way to abort a message in progress.
-            self.fail(Failure::Lost(lack.to_string()));
-        } else if transaction.body.ready.len() >= SENT_AT_ONCE_BYTES {
+            self.fail(Failure::Lost(unmet.to_string()));
+        } else if transaction.body.output.len() >= SEND_BUFFER_BYTES {
             self.write_body(Command::Chunk);
         }
     }
@@ -129,7 +131,7 @@ impl Client {
     /// # Panics
     /// Panics unless the step is [`Content`](super::Step::Content).
     pub fn end_content(&mut self) {
-        self.streaming().body.finish();
+        self.streaming_transaction().body.finish();
         self.write_body(Command::End);
     }
 
@@ -139,10 +141,10 @@ impl Client {
         } else {
             1
         };
-        transaction.is_streaming && !transaction.is_complete && self.due.len() < unanswered_max
+        transaction.is_streaming && !transaction.is_complete && self.pending_commands.len() < unanswered_max
     }
 
-    fn streaming(&mut self) -> &mut Transaction {
+    fn streaming_transaction(&mut self) -> &mut Transaction {
         match &mut self.phase {
             Phase::Sending(transaction) if transaction.is_streaming && !transaction.is_complete => transaction,
             _ => panic!("the client is not waiting for content"),
@@ -150,22 +152,25 @@ impl Client {
     }
 
     fn write_body(&mut self, command: Command) {
-        let transaction = self.streaming();
-        let (bytes, is_last) = (transaction.body.ready.split(), command == Command::End);
+        let transaction = self.streaming_transaction();
+        let (bytes, is_last) = (transaction.body.output.split(), command == Command::End);
         transaction.is_complete = is_last;
         if self.extensions.chunking {
             let last = if is_last { " LAST" } else { "" };
-            self.say(&format!("BDAT {}{last}", bytes.len()), Due::Transaction(command));
+            self.write_command(
+                &format!("BDAT {}{last}", bytes.len()),
+                PendingCommand::Transaction(command),
+            );
             self.output.put_slice(&bytes);
         } else {
             self.output.put_slice(&bytes);
             if is_last {
-                self.say(".", Due::Transaction(command));
+                self.write_command(".", PendingCommand::Transaction(command));
             }
         }
     }
 
-    pub(super) fn send_on(&mut self, command: Command, reply: Reply) {
+    pub(super) fn handle_transaction_reply(&mut self, command: Command, reply: Reply) {
         let Phase::Sending(mut transaction) = std::mem::replace(&mut self.phase, Phase::Ready) else {
             unreachable!("a transaction ends when no reply is due");
         };
@@ -173,14 +178,16 @@ impl Client {
             (Command::Reset, 200..300) => self.needs_reset = false,
             (Command::Mail, 200..300) => self.needs_reset = true,
             (Command::Rcpt(_), 200..300) => transaction.has_accepted = true,
-            (Command::Rcpt(at), 400..) => transaction.answer_rcpt(at, reply),
+            (Command::Rcpt(at), 400..) => transaction.handle_rcpt_refusal(at, reply),
             // RFC 2920 3.1: a server may accept a pipelined DATA without any recipient. Send only the final dot.
-            (Command::Data, 354) if transaction.is_settled() => self.say(".", Due::Transaction(Command::End)),
+            (Command::Data, 354) if transaction.is_settled() => {
+                self.write_command(".", PendingCommand::Transaction(Command::End))
+            }
             (Command::Data, 354) => transaction.is_streaming = true,
             (Command::Chunk, 200..300) => {}
             (Command::End, 200..300) => {
                 self.needs_reset = false;
-                transaction.settle(&Outcome::Taken(reply));
+                transaction.settle(&Outcome::Accepted(reply));
             }
             (Command::Mail | Command::Data | Command::Chunk | Command::End, 400..) => {
                 transaction.is_streaming = false;
@@ -191,21 +198,24 @@ impl Client {
                 return self.fail(Failure::OutOfTurn(reply));
             }
         }
-        self.go_on(transaction);
+        self.advance_transaction(transaction);
     }
 
     /// Ends the transaction, or writes the commands that can be sent now.
-    fn go_on(&mut self, mut transaction: Box<Transaction>) {
-        if self.due.is_empty() {
+    fn advance_transaction(&mut self, mut transaction: Box<Transaction>) {
+        if self.pending_commands.is_empty() {
             if transaction.is_settled() {
-                self.done = Some(transaction.outcomes.into_iter().flatten().collect());
+                self.unreported_outcomes = Some(transaction.outcomes.into_iter().flatten().collect());
                 return;
             }
             // BDAT does not wait for a 354 reply.
-            transaction.is_streaming |= transaction.lines.is_empty();
-            let together = if self.extensions.pipelining { usize::MAX } else { 1 };
-            for (line, command) in transaction.lines.drain(..together.min(transaction.lines.len())) {
-                self.say(&line, Due::Transaction(command));
+            transaction.is_streaming |= transaction.unsent_commands.is_empty();
+            let batch_max = if self.extensions.pipelining { usize::MAX } else { 1 };
+            for (line, command) in transaction
+                .unsent_commands
+                .drain(..batch_max.min(transaction.unsent_commands.len()))
+            {
+                self.write_command(&line, PendingCommand::Transaction(command));
             }
         }
         self.phase = Phase::Sending(transaction);

@@ -9,21 +9,24 @@ use super::{BadCommand, Command};
 pub(crate) struct AuthCommand {
     /// The mechanism name as the client wrote it.
     pub(crate) mechanism: String,
-    pub(crate) initial: Option<Response>,
+    pub(crate) initial_response: Option<Response>,
 }
 
 pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
-    let mut words = argument.split(|byte| *byte == b' ').filter(|word| !word.is_empty());
+    let mut tokens = argument.split(|byte| *byte == b' ').filter(|word| !word.is_empty());
     let usage = BadCommand::Usage("AUTH mechanism [initial-response]");
-    let mechanism = String::from_utf8_lossy(words.next().ok_or(usage)?).into_owned();
-    let initial = words
+    let mechanism = String::from_utf8_lossy(tokens.next().ok_or(usage)?).into_owned();
+    let initial = tokens
         .next()
         .map(|word| Response::initial(word).ok_or(BadCommand::Base64));
     let initial = initial.transpose()?;
-    if words.next().is_some() {
+    if tokens.next().is_some() {
         return Err(usage);
     }
-    Ok(Command::Auth(AuthCommand { mechanism, initial }))
+    Ok(Command::Auth(AuthCommand {
+        mechanism,
+        initial_response: initial,
+    }))
 }
 
 #[cfg(test)]
@@ -33,7 +36,7 @@ mod tests {
     #[test]
     fn an_initial_response_may_be_missing_or_empty() {
         let read = |text: &str| match Command::read(text.as_bytes()) {
-            Ok(Command::Auth(auth)) => Ok(auth.initial.map(|initial| initial.0)),
+            Ok(Command::Auth(auth)) => Ok(auth.initial_response.map(|initial| initial.0)),
             Ok(other) => panic!("{other:?} is no AUTH"),
             Err(fault) => Err(fault),
         };
@@ -46,7 +49,7 @@ mod tests {
 
     #[test]
     fn a_trace_of_the_command_shows_no_password() {
-        let shown = format!("{:?}", Command::read(b"AUTH PLAIN AGFubgBodW50ZXIy"));
-        assert!(shown.contains("Some(Response(..))"), "{shown}");
+        let debug_text = format!("{:?}", Command::read(b"AUTH PLAIN AGFubgBodW50ZXIy"));
+        assert!(debug_text.contains("Some(Response(..))"), "{debug_text}");
     }
 }

@@ -3,14 +3,14 @@
 use super::{BadCommand, Command, number};
 
 pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
-    let mut words = argument.split(|byte| *byte == b' ').filter(|word| !word.is_empty());
-    let bytes = words.next().and_then(number).ok_or(BadCommand::Bdat)?;
-    let is_last = match words.next() {
+    let mut tokens = argument.split(|byte| *byte == b' ').filter(|word| !word.is_empty());
+    let bytes = tokens.next().and_then(number).ok_or(BadCommand::Bdat)?;
+    let is_last = match tokens.next() {
         None => false,
         Some(word) if word.eq_ignore_ascii_case(b"LAST") => true,
         Some(_) => return Err(BadCommand::Bdat),
     };
-    match words.next() {
+    match tokens.next() {
         None => Ok(Command::Bdat { bytes, is_last }),
         Some(_) => Err(BadCommand::Bdat),
     }
@@ -21,7 +21,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_chunk_has_a_size_and_perhaps_is_the_last() {
+    fn bdat_has_a_size_and_an_optional_last() {
         let read = |text: &str| Command::read(text.as_bytes());
         let chunk = |bytes, is_last| Ok(Command::Bdat { bytes, is_last });
         assert_eq!(read("BDAT 0 last"), chunk(0, true));

@@ -17,7 +17,7 @@ pub(super) fn set<T>(parameter: &mut Option<T>, value: Option<T>) -> Result<(), 
 }
 
 /// Parses the value of `RET`.
-pub(super) fn returned(value: &[u8]) -> Option<Returned> {
+pub(super) fn parse_ret(value: &[u8]) -> Option<Returned> {
     match value.to_ascii_uppercase().as_slice() {
         b"FULL" => Some(Returned::Full),
         b"HDRS" => Some(Returned::Header),
@@ -26,12 +26,12 @@ pub(super) fn returned(value: &[u8]) -> Option<Returned> {
 }
 
 /// Parses the value of `ENVID`.
-pub(super) fn envelope_id(value: &[u8]) -> Option<String> {
-    decoded(value).filter(|id| id.is_ascii() && value.len() <= ENVELOPE_ID_BYTES_MAX)
+pub(super) fn parse_envid(value: &[u8]) -> Option<String> {
+    decode_xtext(value).filter(|id| id.is_ascii() && value.len() <= ENVELOPE_ID_BYTES_MAX)
 }
 
 /// Parses the value of `NOTIFY`.
-pub(super) fn notify(value: &[u8]) -> Option<Notify> {
+pub(super) fn parse_notify(value: &[u8]) -> Option<Notify> {
     let mut notify = Notify::default();
     if value.eq_ignore_ascii_case(b"NEVER") {
         return Some(notify);
@@ -49,8 +49,8 @@ pub(super) fn notify(value: &[u8]) -> Option<Notify> {
 
 /// Parses the value of `ORCPT`. A UTF-8 address is converted to the ASCII form that every server accepts (RFC 6533 3), regardless
 /// of its declared type.
-pub(super) fn original(value: &[u8]) -> Option<String> {
-    let text = decoded(value).filter(|_| value.len() <= ORIGINAL_RECIPIENT_BYTES_MAX)?;
+pub(super) fn parse_orcpt(value: &[u8]) -> Option<String> {
+    let text = decode_xtext(value).filter(|_| value.len() <= ORIGINAL_RECIPIENT_BYTES_MAX)?;
     let (kind, address) = text.split_once(';')?;
     let is_kind = !kind.is_empty() && kind.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
     if !is_kind || address.is_empty() {
@@ -59,16 +59,16 @@ pub(super) fn original(value: &[u8]) -> Option<String> {
     if address.is_ascii() {
         return Some(text);
     }
-    let written = |letter: char| match letter.is_ascii_graphic() && !matches!(letter, '+' | '=') {
+    let escape_char = |letter: char| match letter.is_ascii_graphic() && !matches!(letter, '+' | '=') {
         true => letter.to_string(),
         false => format!("\\x{{{:X}}}", u32::from(letter)),
     };
-    let text = format!("utf-8;{}", address.chars().map(written).collect::<String>());
+    let text = format!("utf-8;{}", address.chars().map(escape_char).collect::<String>());
     (text.len() <= ORIGINAL_RECIPIENT_BYTES_MAX).then_some(text)
 }
 
 /// Decodes xtext. Returns `None` unless the result is text without control characters.
-fn decoded(xtext: &[u8]) -> Option<String> {
+fn decode_xtext(xtext: &[u8]) -> Option<String> {
     let mut bytes = xtext.iter().copied();
     let mut text = Vec::new();
     while let Some(byte) = bytes.next() {
@@ -99,22 +99,22 @@ mod tests {
             ("ann@a.org", None),
             ("a+20b;c", None),
         ] {
-            assert_eq!(original(value.as_bytes()).as_deref(), expected, "{value}");
+            assert_eq!(parse_orcpt(value.as_bytes()).as_deref(), expected, "{value}");
         }
-        assert_eq!(original(format!("rfc822;{}", "x".repeat(500)).as_bytes()), None);
-        assert_eq!(envelope_id(b"a+20b").as_deref(), Some("a b"));
+        assert_eq!(parse_orcpt(format!("rfc822;{}", "x".repeat(500)).as_bytes()), None);
+        assert_eq!(parse_envid(b"a+20b").as_deref(), Some("a b"));
         for bad in ["", "a+0A", "+C3+A4", &"x".repeat(101)] {
-            assert_eq!(envelope_id(bad.as_bytes()), None, "{bad}");
+            assert_eq!(parse_envid(bad.as_bytes()), None, "{bad}");
         }
     }
 
     #[test]
-    fn never_stands_alone() {
-        assert_eq!(notify(b"never"), Some(Notify::default()));
-        let both = notify(b"Success,DELAY").unwrap();
+    fn notify_never_cannot_be_combined_with_other_values() {
+        assert_eq!(parse_notify(b"never"), Some(Notify::default()));
+        let both = parse_notify(b"Success,DELAY").unwrap();
         assert!(both.success && both.delay && !both.failure);
         for bad in ["", "NEVER,SUCCESS", "SUCCESS,", "ALWAYS"] {
-            assert_eq!(notify(bad.as_bytes()), None, "{bad}");
+            assert_eq!(parse_notify(bad.as_bytes()), None, "{bad}");
         }
     }
 }

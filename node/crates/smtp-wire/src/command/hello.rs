@@ -29,14 +29,14 @@ pub(super) fn read(verb: HelloVerb, argument: &[u8]) -> Result<Command, BadComma
     if !(1..=HELLO_BYTES_MAX).contains(&argument.len()) {
         return Err(BadCommand::HelloArgument);
     }
-    let shown = |byte: &u8| {
+    let to_printable = |byte: &u8| {
         if byte.is_ascii_graphic() {
             char::from(*byte)
         } else {
             '?'
         }
     };
-    let name = argument.iter().map(shown).collect();
+    let name = argument.iter().map(to_printable).collect();
     Ok(Command::Hello(Hello { verb, name }))
 }
 
@@ -48,9 +48,9 @@ mod tests {
     fn a_name_becomes_one_printable_word() {
         let read = |text: &str| Command::read(text.as_bytes());
         let verb = HelloVerb::Ehlo;
-        for (said, name) in [("my_pc[1] ", "my_pc[1]"), ("M\u{dc}LLER PC", "M??LLER?PC")] {
+        for (input, name) in [("my_pc[1] ", "my_pc[1]"), ("M\u{dc}LLER PC", "M??LLER?PC")] {
             let name = name.to_owned();
-            assert_eq!(read(&format!("ehlo {said}")), Ok(Command::Hello(Hello { verb, name })));
+            assert_eq!(read(&format!("ehlo {input}")), Ok(Command::Hello(Hello { verb, name })));
         }
         for text in ["EHLO", "HELO "] {
             assert_eq!(read(text), Err(BadCommand::HelloArgument), "{text}");

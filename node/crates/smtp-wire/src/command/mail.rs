@@ -55,8 +55,8 @@ pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
             // The parameter names who submitted the message at another server. It is not trusted, and is ignored.
             (b"AUTH", Some(value)) if !value.is_empty() => {}
             (b"SMTPUTF8", None) => request.is_utf8 = true,
-            (b"RET", value) => dsn::set(&mut request.dsn.returned, value.and_then(dsn::returned))?,
-            (b"ENVID", value) => dsn::set(&mut request.dsn.envelope_id, value.and_then(dsn::envelope_id))?,
+            (b"RET", value) => dsn::set(&mut request.dsn.returned, value.and_then(dsn::parse_ret))?,
+            (b"ENVID", value) => dsn::set(&mut request.dsn.envelope_id, value.and_then(dsn::parse_envid))?,
             (b"SIZE" | b"BODY" | b"AUTH" | b"SMTPUTF8", _) => return Err(BadCommand::ParameterValue),
             _ => return Err(BadCommand::UnknownParameter),
         }
@@ -93,14 +93,14 @@ mod tests {
         assert_eq!(request.reverse_path.to_string(), "<Ann@example.org>");
         assert_eq!(request.declared_bytes, Some(12));
         assert_eq!(request.body, BodyType::EightBitMime);
-        for nobody in ["<>", "<root>", "<postmaster>"] {
-            let read = read(&format!("MAIL FROM:{nobody}")).unwrap();
+        for null_sender in ["<>", "<root>", "<postmaster>"] {
+            let read = read(&format!("MAIL FROM:{null_sender}")).unwrap();
             assert_eq!(read.reverse_path, ReversePath::Null);
         }
     }
 
     #[test]
-    fn each_fault_has_its_own_answer() {
+    fn each_syntax_error_has_a_distinct_reply() {
         for (text, expected) in [
             ("MAIL", BadCommand::Usage("MAIL FROM:<address>")),
             ("MAIL <a@b>", BadCommand::Usage("MAIL FROM:<address>")),

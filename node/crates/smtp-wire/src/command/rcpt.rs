@@ -17,8 +17,8 @@ pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
     let mut dsn = RecipientDsn::default();
     for (key, value) in parameters(rest).ok_or(BadCommand::Recipient)? {
         match key.as_slice() {
-            b"NOTIFY" => dsn::set(&mut dsn.notify, value.and_then(dsn::notify))?,
-            b"ORCPT" => dsn::set(&mut dsn.original, value.and_then(dsn::original))?,
+            b"NOTIFY" => dsn::set(&mut dsn.notify, value.and_then(dsn::parse_notify))?,
+            b"ORCPT" => dsn::set(&mut dsn.original, value.and_then(dsn::parse_orcpt))?,
             _ => return Err(BadCommand::UnknownParameter),
         }
     }

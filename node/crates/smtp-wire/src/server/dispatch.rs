@@ -10,71 +10,71 @@ use crate::limits::{RECIPIENTS_MAX, TRANSACTIONS_MAX};
 use crate::replies;
 
 impl Server {
-    pub(super) fn take_command(&mut self, line: &[u8]) {
+    pub(super) fn handle_command(&mut self, line: &[u8]) {
         let command = match Command::read(line) {
             Ok(command) => command,
-            Err(fault) => return self.take_bad_command(fault),
+            Err(fault) => return self.handle_bad_command(fault),
         };
         match command {
-            Command::Hello(hello) => self.take_hello(hello),
-            Command::Mail(request) => self.take_mail(request),
+            Command::Hello(hello) => self.handle_hello(hello),
+            Command::Mail(request) => self.handle_mail(request),
             Command::Rcpt {
                 recipient,
                 dsn,
                 needs_utf8,
-            } => self.take_rcpt(recipient, dsn, needs_utf8),
-            Command::Data => self.take_data(),
-            Command::Bdat { bytes, is_last } => self.take_bdat(bytes, is_last),
+            } => self.handle_rcpt(recipient, dsn, needs_utf8),
+            Command::Data => self.handle_data(),
+            Command::Bdat { bytes, is_last } => self.handle_bdat(bytes, is_last),
             Command::Reset => {
                 self.drop_transaction();
-                self.say(&replies::ok());
-                self.count_fruitless();
+                self.write_reply(&replies::ok());
+                self.count_junk_command();
             }
             Command::Quit => {
-                self.say(&replies::goodbye(&self.config.host));
+                self.write_reply(&replies::goodbye(&self.config.host));
                 self.lines.close(Event::Quit);
             }
-            Command::StartTls => self.take_starttls(),
-            Command::Auth(auth) => self.take_auth(auth),
-            Command::Expand => self.fail(&replies::no_expansion()),
+            Command::StartTls => self.handle_starttls(),
+            Command::Auth(auth) => self.handle_auth(auth),
+            Command::Expand => self.reply_with_error(&replies::no_expansion()),
             Command::Noop | Command::Verify | Command::Help => {
-                self.say(&match command {
+                self.write_reply(&match command {
                     Command::Verify => replies::not_verified(),
                     Command::Help => replies::help(),
                     _ => replies::ok(),
                 });
-                self.count_fruitless();
+                self.count_junk_command();
             }
         }
     }
 
-    fn take_bad_command(&mut self, fault: BadCommand) {
+    fn handle_bad_command(&mut self, fault: BadCommand) {
         match fault {
             BadCommand::OtherProtocol => self.close(&fault.reply(), CloseReason::OtherProtocol),
             BadCommand::Bdat => self.close(&fault.reply(), CloseReason::BadChunkSize),
             BadCommand::Unknown => {
-                self.fail(&fault.reply());
+                self.reply_with_error(&fault.reply());
                 self.lines.count_unknown_command();
             }
-            _ => self.fail(&fault.reply()),
+            _ => self.reply_with_error(&fault.reply()),
         }
     }
 
-    fn take_hello(&mut self, hello: Hello) {
+    fn handle_hello(&mut self, hello: Hello) {
         let is_lmtp = self.config.profile == Profile::Lmtp;
         if is_lmtp != (hello.verb == HelloVerb::Lhlo) {
             let expected = if is_lmtp { "LHLO" } else { "EHLO" };
-            return self.fail(&replies::wrong_hello(expected));
+            return self.reply_with_error(&replies::wrong_hello(expected));
         }
         self.drop_transaction();
         let capabilities = match hello.verb {
             HelloVerb::Helo => Vec::new(),
             HelloVerb::Ehlo | HelloVerb::Lhlo => self.capabilities(),
         };
-        self.say(&replies::hello(&self.config.host, &hello.name, &capabilities));
+        self.write_reply(&replies::hello(&self.config.host, &hello.name, &capabilities));
         self.hello = Some(hello.clone());
         self.lines.events.push_back(Event::Hello(hello));
-        self.count_fruitless();
+        self.count_junk_command();
     }
 
     fn capabilities(&self) -> Vec<String> {
@@ -99,53 +99,53 @@ impl Server {
         capabilities
     }
 
-    fn take_mail(&mut self, request: MailRequest) {
+    fn handle_mail(&mut self, request: MailRequest) {
         if !self.offers_dsn && request.dsn != MessageDsn::default() {
-            return self.fail(&replies::unknown_parameter());
+            return self.reply_with_error(&replies::unknown_parameter());
         }
         if self.hello.is_none() {
-            return self.fail(&replies::hello_first());
+            return self.reply_with_error(&replies::hello_required());
         }
         if self.config.profile == Profile::Submission && !self.is_authenticated {
-            return self.fail(&replies::auth_first());
+            return self.reply_with_error(&replies::auth_required());
         }
         if self.transaction.is_some() {
-            return self.fail(&replies::nested_mail());
+            return self.reply_with_error(&replies::nested_mail());
         }
         if request
             .declared_bytes
             .is_some_and(|bytes| bytes > self.config.message_bytes_max)
         {
-            return self.say(&replies::too_large());
+            return self.write_reply(&replies::too_large());
         }
-        if self.tally.transactions >= TRANSACTIONS_MAX {
+        if self.counters.transactions >= TRANSACTIONS_MAX {
             return self.close(&replies::too_many_transactions(), CloseReason::TooManyTransactions);
         }
-        self.tally.transactions += 1;
+        self.counters.transactions += 1;
         self.is_utf8 = request.is_utf8;
         self.lines.ask(Question::Mail, Event::Mail(request));
     }
 
     pub(super) fn begin_transaction(&mut self) {
         self.transaction = Some(Transaction::default());
-        self.say(&replies::sender_ok());
+        self.write_reply(&replies::sender_ok());
     }
 
-    fn take_rcpt(&mut self, recipient: ForwardPath, dsn: RecipientDsn, needs_utf8: bool) {
+    fn handle_rcpt(&mut self, recipient: ForwardPath, dsn: RecipientDsn, needs_utf8: bool) {
         if !self.offers_dsn && dsn != RecipientDsn::default() {
-            return self.fail(&replies::unknown_parameter());
+            return self.reply_with_error(&replies::unknown_parameter());
         }
         let Some(transaction) = &self.transaction else {
-            return self.fail(&replies::mail_first());
+            return self.reply_with_error(&replies::mail_required());
         };
-        if transaction.intake.is_some() || transaction.failure.is_some() {
-            return self.fail(&replies::chunks_begun());
+        if transaction.validator.is_some() || transaction.failure.is_some() {
+            return self.reply_with_error(&replies::bdat_in_progress());
         }
         if needs_utf8 && !self.is_utf8 {
-            return self.fail(&replies::no_smtputf8());
+            return self.reply_with_error(&replies::no_smtputf8());
         }
         if transaction.recipients >= RECIPIENTS_MAX {
-            return self.say(&replies::too_many_recipients());
+            return self.write_reply(&replies::too_many_recipients());
         }
         self.lines.ask(Question::Rcpt, Event::Rcpt(recipient, dsn));
     }
@@ -154,7 +154,7 @@ impl Server {
         if let Some(transaction) = &mut self.transaction {
             transaction.recipients += 1;
         }
-        self.say(&replies::recipient_ok());
+        self.write_reply(&replies::recipient_ok());
     }
 
     /// Aborts any open transaction and notifies the session.
@@ -164,17 +164,17 @@ impl Server {
         }
     }
 
-    fn take_starttls(&mut self) {
+    fn handle_starttls(&mut self) {
         match self.config.tls {
-            Tls::Absent => self.fail(&replies::tls_absent()),
-            Tls::Active => self.fail(&replies::tls_active()),
+            Tls::Absent => self.reply_with_error(&replies::tls_absent()),
+            Tls::Active => self.reply_with_error(&replies::tls_active()),
             Tls::Offered => self.lines.ask(Question::StartTls, Event::StartTls),
         }
     }
 
     pub(super) fn await_handshake(&mut self) {
         self.drop_transaction();
-        self.say(&replies::ready_for_tls());
+        self.write_reply(&replies::ready_for_tls());
         self.lines.await_handshake();
     }
 }

@@ -17,40 +17,43 @@ use crate::replies;
 use crate::reply::Reply;
 
 impl Server {
-    pub(super) fn take_data(&mut self) {
+    pub(super) fn handle_data(&mut self) {
         let Some(transaction) = &self.transaction else {
-            return self.fail(&replies::mail_first());
+            return self.reply_with_error(&replies::mail_required());
         };
-        if transaction.intake.is_some() || transaction.failure.is_some() {
-            return self.fail(&replies::chunks_begun());
+        if transaction.validator.is_some() || transaction.failure.is_some() {
+            return self.reply_with_error(&replies::bdat_in_progress());
         }
         if transaction.recipients == 0 {
-            return self.say(&replies::recipient_first());
+            return self.write_reply(&replies::recipient_required());
         }
         self.lines.ask(Question::StartData, Event::DataStart);
     }
 
     pub(super) fn begin_data(&mut self) {
         self.open_message();
-        self.say(&replies::send_data());
+        self.write_reply(&replies::send_data());
         self.lines.begin_body(Body::Data(DotDecoder::default()));
     }
 
     fn open_message(&mut self) {
         if let Some(transaction) = &mut self.transaction {
-            transaction.intake = Some(MessageValidator::new(self.config.message_bytes_max));
+            transaction.validator = Some(MessageValidator::new(self.config.message_bytes_max));
         }
     }
 
-    pub(super) fn take_bdat(&mut self, bytes: u64, is_last: bool) {
+    pub(super) fn handle_bdat(&mut self, bytes: u64, is_last: bool) {
         let mut chunk = Chunk {
             bytes,
-            left: bytes,
+            bytes_left: bytes,
             is_last,
             refusal: None,
         };
         chunk.refusal = self.chunk_refusal(bytes);
-        let is_first = self.transaction.as_ref().is_some_and(|open| open.intake.is_none());
+        let is_first = self
+            .transaction
+            .as_ref()
+            .is_some_and(|transaction| transaction.validator.is_none());
         if chunk.refusal.is_none() && is_first {
             self.lines.ask(Question::StartChunk(chunk), Event::DataStart);
         } else {
@@ -61,16 +64,16 @@ impl Server {
     /// Returns the error reply if the chunk must be discarded.
     fn chunk_refusal(&mut self, bytes: u64) -> Option<Reply> {
         let Some(transaction) = &self.transaction else {
-            return Some(replies::mail_first());
+            return Some(replies::mail_required());
         };
         if let Some(failure) = &transaction.failure {
             return Some(failure.clone());
         }
         if transaction.recipients == 0 {
-            return Some(replies::recipient_first());
+            return Some(replies::recipient_required());
         }
-        let before = transaction.intake.as_ref().map_or(0, MessageValidator::bytes);
-        if bytes > self.config.message_bytes_max.saturating_sub(before) {
+        let received_bytes = transaction.validator.as_ref().map_or(0, MessageValidator::bytes);
+        if bytes > self.config.message_bytes_max.saturating_sub(received_bytes) {
             self.fail_message(Fault::TooLarge);
             return Some(Fault::TooLarge.reply());
         }
@@ -106,8 +109,8 @@ impl Server {
         let mut message = Vec::with_capacity(input.len());
         let decoded = decoder.decode(input, &mut message);
         input.advance(decoded.consumed);
-        self.take_message(Bytes::from(message));
-        if decoded.is_over && self.lines.is_in_body() {
+        self.push_message_bytes(Bytes::from(message));
+        if decoded.has_ended && self.lines.is_in_body() {
             self.end_message();
         }
         true
@@ -117,21 +120,21 @@ impl Server {
         let Mode::Body(Body::Chunk(chunk)) = &mut self.lines.mode else {
             return false;
         };
-        let ready = self.lines.input.len().min(CHUNK_BYTES_MAX);
-        let taken = usize::try_from(chunk.left).map_or(ready, |left| left.min(ready));
-        if taken == 0 && chunk.left > 0 {
+        let available = self.lines.input.len().min(CHUNK_BYTES_MAX);
+        let consumed = usize::try_from(chunk.bytes_left).map_or(available, |left| left.min(available));
+        if consumed == 0 && chunk.bytes_left > 0 {
             return false;
         }
-        chunk.left -= taken as u64;
-        let is_whole = chunk.left == 0;
+        chunk.bytes_left -= consumed as u64;
+        let is_chunk_complete = chunk.bytes_left == 0;
         let is_refused = chunk.refusal.is_some();
-        let bytes = self.lines.input.split_to(taken).freeze();
+        let bytes = self.lines.input.split_to(consumed).freeze();
         if is_refused {
-            self.discard(taken);
+            self.discard(consumed);
         } else {
-            self.take_message(bytes);
+            self.push_message_bytes(bytes);
         }
-        if is_whole && self.lines.is_in_body() {
+        if is_chunk_complete && self.lines.is_in_body() {
             self.end_chunk();
         }
         true
@@ -141,37 +144,40 @@ impl Server {
         let Some(Body::Chunk(chunk)) = self.lines.end_body() else {
             return;
         };
-        let failure = self.transaction.as_ref().and_then(|open| open.failure.clone());
+        let failure = self
+            .transaction
+            .as_ref()
+            .and_then(|transaction| transaction.failure.clone());
         match failure.or(chunk.refusal) {
-            _ if chunk.is_last && self.is_message_known() => self.end_message(),
-            Some(reply) if self.transaction.is_none() => self.fail(&reply),
-            Some(reply) => self.say(&reply),
-            None => self.say(&replies::chunk_ok(chunk.bytes)),
+            _ if chunk.is_last && self.has_message() => self.end_message(),
+            Some(reply) if self.transaction.is_none() => self.reply_with_error(&reply),
+            Some(reply) => self.write_reply(&reply),
+            None => self.write_reply(&replies::chunk_ok(chunk.bytes)),
         }
     }
 
     /// Whether the open transaction has a message, even a failed one.
-    fn is_message_known(&self) -> bool {
+    fn has_message(&self) -> bool {
         self.transaction
             .as_ref()
-            .is_some_and(|open| open.intake.is_some() || open.failure.is_some())
+            .is_some_and(|transaction| transaction.validator.is_some() || transaction.failure.is_some())
     }
 
     /// Validates the next bytes of the message and passes them to the session.
-    fn take_message(&mut self, bytes: Bytes) {
+    fn push_message_bytes(&mut self, bytes: Bytes) {
         let Some(transaction) = &mut self.transaction else {
             return;
         };
-        let Some(intake) = transaction.intake.as_mut().filter(|_| transaction.failure.is_none()) else {
+        let Some(validator) = transaction.validator.as_mut().filter(|_| transaction.failure.is_none()) else {
             return self.discard(bytes.len());
         };
-        match intake.push(bytes) {
-            Ok(kept) => self.keep(kept),
+        match validator.push(bytes) {
+            Ok(output) => self.emit_chunk(output),
             Err(fault) => self.fail_message(fault),
         }
     }
 
-    fn keep(&mut self, bytes: Bytes) {
+    fn emit_chunk(&mut self, bytes: Bytes) {
         if !bytes.is_empty() {
             self.lines.events.push_back(Event::Chunk(bytes));
         }
@@ -190,29 +196,29 @@ impl Server {
         let Some(transaction) = &mut self.transaction else {
             return;
         };
-        let due = match self.config.profile {
+        let reply_count = match self.config.profile {
             Profile::Lmtp => transaction.recipients,
             Profile::Smtp | Profile::Submission => 1,
         };
         if transaction.failure.is_none() {
-            match transaction.intake.as_mut().map(MessageValidator::finish) {
+            match transaction.validator.as_mut().map(MessageValidator::finish) {
                 Some(Ok((last, facts))) => {
-                    self.keep(last);
-                    return self.lines.ask(Question::Final(due), Event::DataEnd(facts));
+                    self.emit_chunk(last);
+                    return self.lines.ask(Question::Final(reply_count), Event::DataEnd(facts));
                 }
                 Some(Err(fault)) => self.fail_message(fault),
                 None => {}
             }
         }
         if let Some(failure) = self.transaction.take().and_then(|transaction| transaction.failure) {
-            (0..due).for_each(|_| self.say(&failure));
+            (0..reply_count).for_each(|_| self.write_reply(&failure));
         }
     }
 
     /// Counts discarded bytes.
     pub(super) fn discard(&mut self, bytes: usize) {
-        self.tally.discarded_bytes += bytes as u64;
-        if self.tally.discarded_bytes > DISCARDED_BYTES_MAX {
+        self.counters.discarded_bytes += bytes as u64;
+        if self.counters.discarded_bytes > DISCARDED_BYTES_MAX {
             self.close(&replies::too_much_discarded(), CloseReason::TooMuchDiscarded);
         }
     }

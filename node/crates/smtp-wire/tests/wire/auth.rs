@@ -14,7 +14,7 @@ fn submission(auth: AuthPolicy) -> Config {
 const OFFERED: AuthPolicy = AuthPolicy::Offered;
 
 #[test]
-fn mail_is_submitted_after_a_log_in_only() {
+fn submission_requires_login() {
     let session = play(
         submission(OFFERED),
         "C: EHLO a
@@ -43,13 +43,13 @@ fn mail_is_submitted_after_a_log_in_only() {
 }
 
 #[test]
-fn lines_may_end_as_unix_has_them_and_smuggle_nothing() {
+fn unix_line_endings_are_accepted_without_smuggling() {
     let mut session = Session::new(submission(OFFERED));
     session.send(
         b"EHLO a\r\nAUTH PLAIN AGFubgBkZW1v\r\nMAIL FROM:<ann@demo.test>\r\nRCPT TO:<user1@demo.test>\r\nDATA\r\n",
     );
-    let said = session.send(b"Subject: a\n\n<html>\n.\nMAIL FROM:<ann@demo.test>\n.\r\nend\r\n.\r\n");
-    assert!(said.starts_with("250 ") && said.lines().count() == 1, "{said}");
+    let output = session.send(b"Subject: a\n\n<html>\n.\nMAIL FROM:<ann@demo.test>\n.\r\nend\r\n.\r\n");
+    assert!(output.starts_with("250 ") && output.lines().count() == 1, "{output}");
     let [delivered] = &session.delivered[..] else {
         panic!("{:?}", session.delivered);
     };
@@ -59,7 +59,7 @@ fn lines_may_end_as_unix_has_them_and_smuggle_nothing() {
 }
 
 #[test]
-fn plain_without_an_initial_response_is_asked_for() {
+fn plain_without_an_initial_response_gets_a_challenge() {
     let session = play(
         submission(OFFERED),
         "C: HELO a
@@ -121,7 +121,7 @@ fn an_exchange_can_be_cancelled_and_can_be_malformed() {
 }
 
 #[test]
-fn passwords_are_not_taken_before_tls_where_that_is_the_policy() {
+fn auth_is_refused_before_tls_if_the_policy_requires_tls() {
     let session = play(
         submission(AuthPolicy::AfterTls),
         "C: EHLO a
@@ -172,7 +172,7 @@ fn a_few_wrong_passwords_end_the_connection() {
 }
 
 #[test]
-fn a_long_response_is_taken_up_to_the_limit() {
+fn long_response_is_accepted_up_to_the_limit() {
     let mut session = Session::new(submission(OFFERED));
     session.send(b"HELO a\r\n");
     let long = "A".repeat(limits::COMMAND_BYTES_MAX);

@@ -1,6 +1,6 @@
 //! BDAT (RFC 3030).
 
-use crate::harness::{Session, config, go_on, play};
+use crate::harness::{Session, config, continue_transcript, play};
 use smtp_wire::{CloseReason, Fault, Profile, limits};
 
 fn with_recipient(profile: Profile) -> Session {
@@ -11,9 +11,9 @@ fn with_recipient(profile: Profile) -> Session {
 }
 
 #[test]
-fn chunks_make_one_message_and_dots_in_them_are_nothing_special() {
+fn chunks_form_one_message_without_dot_stuffing() {
     let mut session = with_recipient(Profile::Smtp);
-    go_on(
+    continue_transcript(
         &mut session,
         "C: BDAT 9
          C: \\r\\n.\\r\\n..
@@ -33,7 +33,7 @@ fn chunks_make_one_message_and_dots_in_them_are_nothing_special() {
 #[test]
 fn an_empty_last_chunk_ends_the_message() {
     let mut session = with_recipient(Profile::Smtp);
-    go_on(
+    continue_transcript(
         &mut session,
         "C: BDAT 4
          C: x:
@@ -52,7 +52,7 @@ fn an_empty_last_chunk_ends_the_message() {
 }
 
 #[test]
-fn octets_follow_even_a_refused_chunk() {
+fn data_of_a_refused_chunk_is_still_consumed() {
     let session = play(
         config(Profile::Smtp),
         "C: EHLO a
@@ -81,7 +81,7 @@ fn octets_follow_even_a_refused_chunk() {
 fn a_nul_byte_in_a_chunk_fails_the_message_and_smuggles_nothing() {
     for bytes in ["a\\0b\\r", "a\\0b\\n"] {
         let mut session = with_recipient(Profile::Smtp);
-        go_on(
+        continue_transcript(
             &mut session,
             &format!(
                 "C: BDAT 4
@@ -105,9 +105,9 @@ fn a_nul_byte_in_a_chunk_fails_the_message_and_smuggles_nothing() {
 }
 
 #[test]
-fn a_line_end_may_lie_across_two_chunks() {
+fn line_ending_may_span_two_chunks() {
     let mut session = with_recipient(Profile::Smtp);
-    go_on(
+    continue_transcript(
         &mut session,
         "C: BDAT 3
          C- x:\\r
@@ -118,7 +118,7 @@ fn a_line_end_may_lie_across_two_chunks() {
     );
     assert_eq!(session.delivered[0].bytes, b"x:\r\n");
     let mut session = with_recipient(Profile::Smtp);
-    go_on(
+    continue_transcript(
         &mut session,
         "C: BDAT 2 LAST
          C- x\\r
@@ -128,34 +128,34 @@ fn a_line_end_may_lie_across_two_chunks() {
 }
 
 #[test]
-fn a_chunk_too_large_by_its_word_is_swallowed_and_refused() {
+fn chunk_declared_too_large_is_discarded_and_refused() {
     let mut session = with_recipient(Profile::Smtp);
-    let said = session.send(b"BDAT 2001\r\n");
-    assert_eq!(said, "");
+    let output = session.send(b"BDAT 2001\r\n");
+    assert_eq!(output, "");
     assert_eq!(session.faults, [Fault::TooLarge]);
-    let said = session.send(&[b'x'; 2001]);
-    assert_eq!(said, "552 5.3.4 the message is larger than this server takes\r\n");
-    let said = session.send(b"BDAT 1 LAST\r\nxMAIL FROM:<>\r\n");
+    let output = session.send(&[b'x'; 2001]);
+    assert_eq!(output, "552 5.3.4 the message is larger than this server takes\r\n");
+    let output = session.send(b"BDAT 1 LAST\r\nxMAIL FROM:<>\r\n");
     assert!(
-        said.starts_with("552 5.3.4 ") && said.ends_with("250 2.1.0 sender ok\r\n"),
-        "{said}"
+        output.starts_with("552 5.3.4 ") && output.ends_with("250 2.1.0 sender ok\r\n"),
+        "{output}"
     );
 }
 
 #[test]
-fn chunks_add_up_to_the_size() {
+fn size_limit_applies_to_the_sum_of_chunks() {
     let mut session = with_recipient(Profile::Smtp);
     session.send(b"BDAT 1500\r\n");
     session.send(&[b'x'; 1500]);
-    let said = session.send(&[b"BDAT 501 LAST\r\n", &[b'x'; 501][..]].concat());
-    assert!(said.starts_with("552 5.3.4 "), "{said}");
+    let output = session.send(&[b"BDAT 501 LAST\r\n", &[b'x'; 501][..]].concat());
+    assert!(output.starts_with("552 5.3.4 "), "{output}");
     assert_eq!(session.delivered, []);
 }
 
 #[test]
-fn rset_gives_a_message_up_between_chunks() {
+fn rset_between_chunks_aborts_the_message() {
     let mut session = with_recipient(Profile::Smtp);
-    go_on(
+    continue_transcript(
         &mut session,
         "C: BDAT 3
          C: x
@@ -177,7 +177,7 @@ fn rset_gives_a_message_up_between_chunks() {
 fn a_session_that_cannot_store_refuses_every_chunk() {
     let mut session = with_recipient(Profile::Smtp);
     session.can_store = false;
-    go_on(
+    continue_transcript(
         &mut session,
         "C: BDAT 3
          C: x
@@ -193,7 +193,7 @@ fn a_session_that_cannot_store_refuses_every_chunk() {
 #[test]
 fn a_chunk_without_a_readable_size_ends_the_connection() {
     let mut session = with_recipient(Profile::Smtp);
-    go_on(
+    continue_transcript(
         &mut session,
         "C: BDAT lots LAST
          C: MAIL FROM:<evil@b.example>
@@ -216,7 +216,7 @@ fn endless_refused_chunks_end_the_connection() {
 #[test]
 fn lmtp_answers_for_each_recipient_after_the_last_chunk() {
     let mut session = with_recipient(Profile::Lmtp);
-    go_on(
+    continue_transcript(
         &mut session,
         "C: RCPT TO:<late@demo.test>
          S: 250 ...

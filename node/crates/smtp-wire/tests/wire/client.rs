@@ -7,7 +7,7 @@ use mail_model::{Domain, Host, Mailbox, MessageDsn, Notify, RecipientDsn, Return
 use proptest::prelude::*;
 use smtp_wire::Profile;
 use smtp_wire::client::{Client, Config, Envelope, Failure, Login, Outcome, Step, Tls};
-use smtp_wire::limits::{RECIPIENTS_SENT_MAX, REPLY_KEPT_BYTES_MAX, REPLY_READ_BYTES_MAX, SENT_AT_ONCE_BYTES};
+use smtp_wire::limits::{RECIPIENTS_SENT_MAX, REPLY_READ_BYTES_MAX, REPLY_STORED_BYTES_MAX, SEND_BUFFER_BYTES};
 
 use crate::harness::{self, Session};
 
@@ -17,7 +17,7 @@ fn mailbox(address: &str) -> Mailbox {
 }
 
 /// Sends one message, in as many transactions as it takes.
-struct Caller {
+struct TestClient {
     client: Client,
     sender: ReversePath,
     dsn: MessageDsn,
@@ -35,9 +35,9 @@ fn config(tls: Tls, login: Option<Login>) -> Config {
     Config { helo, tls, login }
 }
 
-fn caller(tls: Tls, password: Option<&str>, recipients: &[&str]) -> Caller {
+fn caller(tls: Tls, password: Option<&str>, recipients: &[&str]) -> TestClient {
     let login = password.map(|password| Login::Password("site".to_owned(), Secret::new(password.to_owned())));
-    Caller {
+    TestClient {
         client: Client::new(config(tls, login)),
         sender: ReversePath::Mailbox(mailbox("ann@here.test")),
         dsn: MessageDsn::default(),
@@ -50,16 +50,16 @@ fn caller(tls: Tls, password: Option<&str>, recipients: &[&str]) -> Caller {
     }
 }
 
-fn to(recipients: &[&str]) -> Caller {
+fn client_for(recipients: &[&str]) -> TestClient {
     caller(Tls::IfOffered, None, recipients)
 }
 
-impl Caller {
+impl TestClient {
     /// The client's output until it has to wait.
-    fn speak(&mut self) -> Vec<u8> {
-        let mut said = Vec::new();
+    fn drain_output(&mut self) -> Vec<u8> {
+        let mut output = Vec::new();
         loop {
-            said.extend_from_slice(&self.client.take_output());
+            output.extend_from_slice(&self.client.take_output());
             match self.client.step() {
                 Step::Ready if !self.recipients.is_empty() => {
                     self.given = 0;
@@ -80,21 +80,22 @@ impl Caller {
                 }
                 Step::Done(outcomes) => {
                     assert_eq!(outcomes.len(), self.recipients.len());
-                    let mut each = outcomes.iter();
-                    self.recipients.retain(|_| each.next() == Some(&Outcome::Left));
+                    let mut outcome_iter = outcomes.iter();
+                    self.recipients
+                        .retain(|_| outcome_iter.next() == Some(&Outcome::TooManyRecipients));
                     self.outcomes
-                        .extend(outcomes.into_iter().filter(|one| *one != Outcome::Left));
+                        .extend(outcomes.into_iter().filter(|one| *one != Outcome::TooManyRecipients));
                 }
                 Step::Failed(failure) => {
                     self.failure = Some(failure);
-                    return said;
+                    return output;
                 }
-                Step::Ready | Step::Read(_) | Step::StartTls => return said,
+                Step::Ready | Step::Read(_) | Step::StartTls => return output,
             }
         }
     }
 
-    fn with(mut self, message: &str) -> Self {
+    fn with_message(mut self, message: &str) -> Self {
         self.pieces = vec![message.into()];
         self
     }
@@ -103,8 +104,8 @@ impl Caller {
         let lines = Vec::from_iter(transcript.lines().map(str::trim).filter(|line| !line.is_empty()));
         for run in lines.chunk_by(|one, next| one[..2] == next[..2]) {
             let text = String::from_iter(run.iter().map(|line| format!("{}\r\n", line[2..].trim_start())));
-            let said = String::from_utf8(self.speak()).unwrap();
-            assert_eq!(said, if run[0].starts_with("C:") { &text[..] } else { "" });
+            let output = String::from_utf8(self.drain_output()).unwrap();
+            assert_eq!(output, if run[0].starts_with("C:") { &text[..] } else { "" });
             match run[0] {
                 "TLS" => self.client.tls_started(),
                 "LOST" => self.client.fail(Failure::Lost("lost".to_owned())),
@@ -112,12 +113,12 @@ impl Caller {
                 _ => {}
             }
         }
-        assert_eq!(String::from_utf8(self.speak()).unwrap(), "", "said at the end");
+        assert_eq!(String::from_utf8(self.drain_output()).unwrap(), "", "said at the end");
         self
     }
 
     /// Plays the greeting of a server with these extensions.
-    fn offered(self, extensions: &[&str]) -> Self {
+    fn greeted_with(self, extensions: &[&str]) -> Self {
         let offers = String::from_iter(extensions.iter().map(|name| format!("250-{name}\r\n")));
         let mut caller = self.play("S: 220 far.test\nC: EHLO out.test");
         caller
@@ -126,26 +127,30 @@ impl Caller {
         caller
     }
 
-    fn told(&self) -> Vec<String> {
-        let told = |outcome: &Outcome| match outcome {
-            Outcome::Taken(reply) => format!("taken {reply}"),
+    fn outcome_texts(&self) -> Vec<String> {
+        let describe = |outcome: &Outcome| match outcome {
+            Outcome::Accepted(reply) => format!("taken {reply}"),
             Outcome::Refused(reply) => format!("refused {reply}"),
             Outcome::Unfit(lack) => format!("{lack:?}"),
-            Outcome::CutOff { failure, is_in_doubt } => format!("{failure}{}", if *is_in_doubt { "?" } else { "" }),
-            Outcome::Left => unreachable!(),
+            Outcome::Interrupted { failure, is_in_doubt } => {
+                format!("{failure}{}", if *is_in_doubt { "?" } else { "" })
+            }
+            Outcome::TooManyRecipients => unreachable!(),
         };
-        self.outcomes.iter().map(told).collect()
+        self.outcomes.iter().map(describe).collect()
     }
 
-    fn failed(&self) -> String {
+    fn failure_text(&self) -> String {
         self.failure.as_ref().expect("the connection has failed").to_string()
     }
 }
 
 #[test]
 fn an_old_server_gets_helo_and_one_command_at_a_time() {
-    let mut caller = to(&["a@far.test", "b c@far.test"]).with(".one\n.\rtwo").play(
-        "S: 220 far.test
+    let mut caller = client_for(&["a@far.test", "b c@far.test"])
+        .with_message(".one\n.\rtwo")
+        .play(
+            "S: 220 far.test
          C: EHLO out.test
          S: 502 what?
          C: HELO out.test
@@ -163,14 +168,17 @@ fn an_old_server_gets_helo_and_one_command_at_a_time() {
          C: .. two
          C: .
          S: 250 queued",
+        );
+    assert_eq!(
+        caller.outcome_texts(),
+        ["refused 550 5.1.1 no such user", "taken 250 queued"]
     );
-    assert_eq!(caller.told(), ["refused 550 5.1.1 no such user", "taken 250 queued"]);
     assert_eq!(caller.client.quit(), b"QUIT\r\n");
 }
 
 #[test]
 fn a_modern_server_gets_all_parameters_in_two_round_trips() {
-    let mut caller = to(&["j\u{fc}rgen@b\u{fc}cher.test", "b@far.test"]).with("a: b\n\n.\u{e9}\r");
+    let mut caller = client_for(&["j\u{fc}rgen@b\u{fc}cher.test", "b@far.test"]).with_message("a: b\n\n.\u{e9}\r");
     caller.dsn = MessageDsn {
         returned: Some(Returned::Header),
         envelope_id: Some("a+b =\r\n".to_owned()),
@@ -186,7 +194,7 @@ fn a_modern_server_gets_all_parameters_in_two_round_trips() {
     caller.recipients[0].1 = dsn(true, "utf-8;j\\x{FC}@a.test");
     caller.recipients[1].1 = dsn(false, "rfc822;b+x@a.test");
     let offers = ["pipelining", "SIZE 10", "8BITMIME", "SMTPUTF8", "CHUNKING", "DSN"];
-    let caller = caller.offered(&offers).play(
+    let caller = caller.greeted_with(&offers).play(
         "C: MAIL FROM:<ann@here.test> SIZE=10 BODY=8BITMIME SMTPUTF8 RET=HDRS ENVID=a+2Bb+20+3D+0D+0A
          C: RCPT TO:<j\u{fc}rgen@xn--bcher-kva.test> NOTIFY=SUCCESS,FAILURE ORCPT=utf-8;j\\x{FC}@a.test
          C: RCPT TO:<b@far.test> NOTIFY=NEVER ORCPT=rfc822;b+2Bx@a.test
@@ -200,15 +208,15 @@ fn a_modern_server_gets_all_parameters_in_two_round_trips() {
          S: 250 2.0.0 queued",
     );
     assert_eq!(
-        caller.told(),
+        caller.outcome_texts(),
         ["taken 250 2.0.0 queued", "refused 450 4.7.1 greylisted"]
     );
     assert!(caller.client.has_dsn());
 }
 
 #[test]
-fn nothing_from_before_starttls_counts_after_it() {
-    let caller = to(&["a@far.test"]).offered(&["STARTTLS", "SIZE 1"]).play(
+fn state_from_before_starttls_is_discarded() {
+    let caller = client_for(&["a@far.test"]).greeted_with(&["STARTTLS", "SIZE 1"]).play(
         "C: STARTTLS
          S: 220 go ahead
          S: 250-injected
@@ -223,23 +231,23 @@ fn nothing_from_before_starttls_counts_after_it() {
 }
 
 #[test]
-fn without_tls_only_a_client_that_may_go_in_clear_text_goes_on() {
+fn without_tls_only_a_client_that_allows_clear_text_continues() {
     let refusal = "C: STARTTLS\nS: 454 no";
-    to(&["a@far.test"])
-        .offered(&["STARTTLS"])
+    client_for(&["a@far.test"])
+        .greeted_with(&["STARTTLS"])
         .play(&format!("{refusal}\nC: MAIL FROM:<ann@here.test>"));
     for (tls, password) in [(Tls::Required, None), (Tls::IfOffered, Some("secret"))] {
         let strict = || caller(tls, password, &["a@far.test"]);
-        let stripped = strict().offered(&["AUTH PLAIN"]).play("");
+        let stripped = strict().greeted_with(&["AUTH PLAIN"]).play("");
         assert_eq!(stripped.failure, Some(Failure::NoTls));
-        let refused = strict().offered(&["AUTH PLAIN", "STARTTLS"]).play(refusal);
-        assert_eq!(refused.failed(), "the server refuses STARTTLS: 454 no");
+        let refused = strict().greeted_with(&["AUTH PLAIN", "STARTTLS"]).play(refusal);
+        assert_eq!(refused.failure_text(), "the server refuses STARTTLS: 454 no");
     }
 }
 
 #[test]
 fn the_client_logs_in_with_plain_or_else_login() {
-    let offered = |offer| caller(Tls::Active, Some("secret"), &[]).offered(&[offer]);
+    let offered = |offer| caller(Tls::Active, Some("secret"), &[]).greeted_with(&[offer]);
     let plain = "C: AUTH PLAIN AHNpdGUAc2VjcmV0";
     assert!(
         offered("AUTH LOGIN PLAIN")
@@ -250,7 +258,7 @@ fn the_client_logs_in_with_plain_or_else_login() {
     let login = "C: AUTH LOGIN\nS: 334 VXNlcm5hbWU6\nC: c2l0ZQ==\nS: 334 UGFzc3dvcmQ6\nC: c2VjcmV0\nS: 235 ok";
     assert!(offered("AUTH=LOGIN").play(login).client.is_ready());
     let refused = offered("AUTH PLAIN").play(&format!("{plain}\nS: 535 5.7.8 no"));
-    assert_eq!(refused.failed(), "the server refuses the log-in: 535 5.7.8 no");
+    assert_eq!(refused.failure_text(), "the server refuses the log-in: 535 5.7.8 no");
     assert_eq!(offered("AUTH CRAM-MD5").play("").failure, Some(Failure::NoMechanism));
 }
 
@@ -259,13 +267,20 @@ fn the_client_logs_in_with_a_token_by_xoauth2_only() {
     let offered = |tls, token: &str, offer| {
         let login = Login::Token("site".to_owned(), Secret::new(token.to_owned()));
         let client = Client::new(config(tls, Some(login)));
-        Caller { client, ..to(&[]) }.offered(&[offer])
+        TestClient {
+            client,
+            ..client_for(&[])
+        }
+        .greeted_with(&[offer])
     };
     let short = || offered(Tls::Active, "abc", "AUTH LOGIN XOAUTH2");
-    let said = "C: AUTH XOAUTH2 dXNlcj1zaXRlAWF1dGg9QmVhcmVyIGFiYwEB";
-    assert!(short().play(&format!("{said}\nS: 235 ok")).client.is_ready());
-    let refused = short().play(&format!("{said}\nS: 334 e30=\nC:\nS: 535 5.7.8 expired"));
-    assert_eq!(refused.failed(), "the server refuses the log-in: 535 5.7.8 expired");
+    let auth_line = "C: AUTH XOAUTH2 dXNlcj1zaXRlAWF1dGg9QmVhcmVyIGFiYwEB";
+    assert!(short().play(&format!("{auth_line}\nS: 235 ok")).client.is_ready());
+    let refused = short().play(&format!("{auth_line}\nS: 334 e30=\nC:\nS: 535 5.7.8 expired"));
+    assert_eq!(
+        refused.failure_text(),
+        "the server refuses the log-in: 535 5.7.8 expired"
+    );
 
     // A long token does not fit in the command.
     let long = offered(Tls::Active, &format!("ab{}c", "xxx".repeat(600)), "AUTH XOAUTH2");
@@ -279,23 +294,27 @@ fn the_client_logs_in_with_a_token_by_xoauth2_only() {
 }
 
 #[test]
-fn a_client_tells_a_loss_at_ehlo_from_others_and_can_begin_with_helo() {
-    let is_at_ehlo = |transcript| to(&[]).play(transcript).client.is_lost_at_ehlo();
+fn client_detects_connection_loss_at_ehlo_and_can_start_with_helo() {
+    let is_at_ehlo = |transcript| client_for(&[]).play(transcript).client.is_lost_at_ehlo();
     assert!(is_at_ehlo("S: 220 far.test\nC: EHLO out.test\nLOST"));
     assert!(!is_at_ehlo("LOST"));
-    let mut slow = to(&[]).play("S: 220 far.test\nC: EHLO out.test").client;
+    let mut slow = client_for(&[]).play("S: 220 far.test\nC: EHLO out.test").client;
     slow.fail(Failure::TimedOut);
     assert!(!slow.is_lost_at_ehlo());
     assert!(!is_at_ehlo("S: 220 far.test\nC: EHLO out.test\nS: 421 busy"));
     let client = Client::without_ehlo(config(Tls::IfOffered, None));
-    let caller = Caller { client, ..to(&[]) }.play("S: 220 far.test\nC: HELO out.test\nS: 250 far.test");
+    let caller = TestClient {
+        client,
+        ..client_for(&[])
+    }
+    .play("S: 220 far.test\nC: HELO out.test\nS: 250 far.test");
     assert!(caller.client.is_ready());
 }
 
 #[test]
-fn recipients_that_are_too_many_go_into_the_next_transaction() {
-    let caller = to(&["a@far.test", "b@far.test", "c@far.test", "d@far.test"]);
-    let caller = caller.offered(&["PIPELINING", "CHUNKING"]).play(
+fn excess_recipients_go_into_the_next_transaction() {
+    let caller = client_for(&["a@far.test", "b@far.test", "c@far.test", "d@far.test"]);
+    let caller = caller.greeted_with(&["PIPELINING", "CHUNKING"]).play(
         "C: MAIL FROM:<ann@here.test>
          C: RCPT TO:<a@far.test>
          C: RCPT TO:<b@far.test>
@@ -325,32 +344,32 @@ fn recipients_that_are_too_many_go_into_the_next_transaction() {
         "refused 552 too many, or full",
         "taken 250 second",
     ];
-    assert_eq!(caller.told(), expected);
+    assert_eq!(caller.outcome_texts(), expected);
 }
 
 #[test]
-fn a_refused_sender_is_the_answer_for_all_and_a_transaction_without_a_message_is_reset() {
-    let begun = "C: MAIL FROM:<ann@here.test>\nC: RCPT TO:<a@far.test>\nC: DATA";
-    let ended = |end: &str| {
-        to(&["a@far.test"])
-            .offered(&["PIPELINING"])
-            .play(&format!("{begun}\n{end}"))
+fn sender_refusal_applies_to_all_recipients_and_an_unused_transaction_is_reset() {
+    let envelope_lines = "C: MAIL FROM:<ann@here.test>\nC: RCPT TO:<a@far.test>\nC: DATA";
+    let play_ending = |end: &str| {
+        client_for(&["a@far.test"])
+            .greeted_with(&["PIPELINING"])
+            .play(&format!("{envelope_lines}\n{end}"))
     };
-    let sender = ended("S: 451 later\nS: 503 no sender\nS: 503 no sender");
-    assert_eq!(sender.told(), ["refused 451 later"]);
-    let lax = ended("S: 250 ok\nS: 550 unknown\nS: 354 go on\nC: .\nS: 250 ok");
-    assert_eq!(lax.told(), ["refused 550 unknown"]);
-    let mut strict = ended("S: 250 ok\nS: 550 unknown\nS: 554 no recipient");
-    strict.recipients = to(&["a@far.test"]).recipients;
-    strict.play(&format!("C: RSET\n{begun}"));
+    let sender = play_ending("S: 451 later\nS: 503 no sender\nS: 503 no sender");
+    assert_eq!(sender.outcome_texts(), ["refused 451 later"]);
+    let lax = play_ending("S: 250 ok\nS: 550 unknown\nS: 354 go on\nC: .\nS: 250 ok");
+    assert_eq!(lax.outcome_texts(), ["refused 550 unknown"]);
+    let mut strict = play_ending("S: 250 ok\nS: 550 unknown\nS: 554 no recipient");
+    strict.recipients = client_for(&["a@far.test"]).recipients;
+    strict.play(&format!("C: RSET\n{envelope_lines}"));
 }
 
 #[test]
-fn a_connection_that_ends_leaves_doubt_only_after_the_whole_message() {
-    let begun = "C: MAIL FROM:<ann@here.test>\nC: RCPT TO:<a@far.test>\nC: RCPT TO:<b@far.test>\nC: DATA
+fn lost_connection_is_in_doubt_only_after_the_whole_message() {
+    let envelope_lines = "C: MAIL FROM:<ann@here.test>\nC: RCPT TO:<a@far.test>\nC: RCPT TO:<b@far.test>\nC: DATA
                  S: 250 ok\nS: 550 unknown";
     let sent = "S: 250 ok\nS: 354 go on\nC: hi\nC: .";
-    for (end, told) in [
+    for (end, expected) in [
         ("LOST".to_owned(), "lost"),
         ("S: 421 busy".to_owned(), "421 busy"),
         (
@@ -369,49 +388,60 @@ fn a_connection_that_ends_leaves_doubt_only_after_the_whole_message() {
         (format!("{sent}\nS: 421 busy"), "421 busy"),
         (format!("{sent}\nS: 250 queued\nS: 421 bye"), "taken 250 queued"),
     ] {
-        let caller = to(&["a@far.test", "b@far.test"]).offered(&["PIPELINING"]);
-        let mut caller = caller.play(&format!("{begun}\n{end}"));
-        assert_eq!(caller.told(), ["refused 550 unknown", told]);
+        let caller = client_for(&["a@far.test", "b@far.test"]).greeted_with(&["PIPELINING"]);
+        let mut caller = caller.play(&format!("{envelope_lines}\n{end}"));
+        assert_eq!(caller.outcome_texts(), ["refused 550 unknown", expected]);
         assert_eq!(caller.client.quit(), b"", "{end}");
     }
 }
 
 #[test]
 fn a_refused_chunk_ends_the_message() {
-    let mut caller = to(&["a@far.test"]).offered(&["CHUNKING"]);
-    caller.pieces = vec![vec![b'x'; SENT_AT_ONCE_BYTES]; 2];
+    let mut caller = client_for(&["a@far.test"]).greeted_with(&["CHUNKING"]);
+    caller.pieces = vec![vec![b'x'; SEND_BUFFER_BYTES]; 2];
     let mut caller = caller.play("C: MAIL FROM:<ann@here.test>\nS: 250 ok\nC: RCPT TO:<a@far.test>");
     caller.client.receive(b"250 ok\r\n");
-    assert_eq!(caller.speak().len(), "BDAT 65536\r\n".len() + SENT_AT_ONCE_BYTES);
-    assert_eq!(caller.play("S: 552 too large").told(), ["refused 552 too large"]);
+    assert_eq!(caller.drain_output().len(), "BDAT 65536\r\n".len() + SEND_BUFFER_BYTES);
+    assert_eq!(
+        caller.play("S: 552 too large").outcome_texts(),
+        ["refused 552 too large"]
+    );
 }
 
 #[test]
-fn what_the_server_cannot_take_does_not_leave() {
-    let told = |mut caller: Caller, is_utf8, offers: &[&str], transcript: &str| {
+fn message_with_unmet_requirements_is_not_sent() {
+    let outcomes_of = |mut caller: TestClient, is_utf8, offers: &[&str], transcript: &str| {
         caller.is_utf8 = is_utf8;
-        caller.offered(offers).play(transcript).told()
+        caller.greeted_with(offers).play(transcript).outcome_texts()
     };
-    let plain = || to(&["a@b\u{fc}cher.test"]);
-    assert_eq!(told(plain(), false, &["SIZE 3"], ""), ["Room(3)"]);
-    assert_eq!(told(to(&["\u{fc}@far.test"]), true, &[], ""), ["Utf8Address"]);
-    let begun = |body: &str| {
+    let plain = || client_for(&["a@b\u{fc}cher.test"]);
+    assert_eq!(outcomes_of(plain(), false, &["SIZE 3"], ""), ["Room(3)"]);
+    assert_eq!(
+        outcomes_of(client_for(&["\u{fc}@far.test"]), true, &[], ""),
+        ["Utf8Address"]
+    );
+    let envelope_lines = |body: &str| {
         format!(
             "C: MAIL FROM:<ann@here.test>{body}\nS: 250\nC: RCPT TO:<a@xn--bcher-kva.test>\nS: 250\nC: DATA\nS: 354"
         )
     };
     assert_eq!(
-        told(plain().with("a: \u{e9}\r\n"), true, &[], &begun("")),
+        outcomes_of(plain().with_message("a: \u{e9}\r\n"), true, &[], &envelope_lines("")),
         ["Utf8Header"]
     );
-    let begun = begun(" BODY=8BITMIME");
+    let envelope_lines = envelope_lines(" BODY=8BITMIME");
     assert_eq!(
-        told(plain().with("a: \u{e9}\r\n"), true, &["8BITMIME"], &begun),
+        outcomes_of(
+            plain().with_message("a: \u{e9}\r\n"),
+            true,
+            &["8BITMIME"],
+            &envelope_lines
+        ),
         ["Utf8Header"]
     );
-    let sent = format!("{begun}\nC: a: b\nC:\nC: \u{e9}\nC: .\nS: 250 ok");
+    let sent = format!("{envelope_lines}\nC: a: b\nC:\nC: \u{e9}\nC: .\nS: 250 ok");
     assert_eq!(
-        told(plain().with("a: b\r\n\r\n\u{e9}"), true, &["8BITMIME"], &sent),
+        outcomes_of(plain().with_message("a: b\r\n\r\n\u{e9}"), true, &["8BITMIME"], &sent),
         ["taken 250 ok"]
     );
 }
@@ -419,7 +449,7 @@ fn what_the_server_cannot_take_does_not_leave() {
 #[test]
 fn replies_are_bounded_and_printable() {
     let greeted = |bytes: &[u8]| {
-        let mut caller = to(&[]);
+        let mut caller = client_for(&[]);
         caller.client.receive(bytes);
         caller.play("").failure.unwrap()
     };
@@ -438,12 +468,12 @@ fn replies_are_bounded_and_printable() {
     assert!(reply.to_string().starts_with("554 4.7.1 ?[2J??xx"));
     assert_eq!(
         (reply.to_string().len(), reply.status()),
-        (REPLY_KEPT_BYTES_MAX, StatusCode(5, 0, 0))
+        (REPLY_STORED_BYTES_MAX, StatusCode(5, 0, 0))
     );
 }
 
 /// Sends to our own server, with the `hidden` extensions removed from its reply. Returns the server and the client's output.
-fn to_our_server(caller: &mut Caller, hidden: &[&str]) -> (Session, Vec<u8>) {
+fn to_our_server(caller: &mut TestClient, hidden: &[&str]) -> (Session, Vec<u8>) {
     let mut config = harness::config(Profile::Smtp);
     config.message_bytes_max = 1 << 20;
     let (mut session, mut wire) = (Session::new(config), Vec::new());
@@ -455,29 +485,29 @@ fn to_our_server(caller: &mut Caller, hidden: &[&str]) -> (Session, Vec<u8>) {
                 .fold(replies, |all, name| all.replace(name, "X"))
                 .as_bytes(),
         );
-        let said = caller.speak();
-        replies = session.send(&said);
-        wire.extend(said);
+        let output = caller.drain_output();
+        replies = session.send(&output);
+        wire.extend(output);
     }
     (session, wire)
 }
 
 #[test]
-fn more_recipients_than_every_server_takes_get_the_message_once_each() {
+fn recipients_beyond_the_transaction_limit_get_the_message_once_each() {
     let addresses = Vec::from_iter((0..=2 * RECIPIENTS_SENT_MAX).map(|number| format!("u{number}@demo.test")));
-    let mut caller = to(&Vec::from_iter(addresses.iter().map(String::as_str)));
+    let mut caller = client_for(&Vec::from_iter(addresses.iter().map(String::as_str)));
     let (session, _) = to_our_server(&mut caller, &[]);
-    let got = Vec::from_iter(session.delivered.into_iter().map(|message| message.recipients));
-    assert!(got.iter().eq(addresses.chunks(RECIPIENTS_SENT_MAX)));
+    let delivered_recipients = Vec::from_iter(session.delivered.into_iter().map(|message| message.recipients));
+    assert!(delivered_recipients.iter().eq(addresses.chunks(RECIPIENTS_SENT_MAX)));
 }
 
 proptest! {
     #[test]
-    fn any_message_arrives_the_same_however_it_is_cut_and_sent(
+    fn message_arrives_unchanged_for_any_chunking_and_extensions(
         pieces in prop::collection::vec(
             prop_oneof![
                 40 => prop::collection::vec(prop::sample::select(&b"\r\n..a\xe9"[..]), 0..6),
-                1 => Just(vec![b'x'; SENT_AT_ONCE_BYTES]),
+                1 => Just(vec![b'x'; SEND_BUFFER_BYTES]),
             ],
             0..12,
         ),
@@ -485,10 +515,10 @@ proptest! {
     ) {
         let pieces = [vec![b"a: b\r\n\r\n".to_vec()], pieces].concat();
         let arrived = |pieces: Vec<Vec<u8>>, hidden: &[&str]| {
-            let mut caller = to(&["a@demo.test"]);
+            let mut caller = client_for(&["a@demo.test"]);
             caller.pieces = pieces;
             let (mut session, wire) = to_our_server(&mut caller, hidden);
-            assert!(matches!(caller.outcomes[..], [Outcome::Taken(_)]), "{:?}", caller.outcomes);
+            assert!(matches!(caller.outcomes[..], [Outcome::Accepted(_)]), "{:?}", caller.outcomes);
             assert!(wire.windows(2).all(|pair| (pair[0] == b'\r') == (pair[1] == b'\n')), "a bare CR or LF");
             assert_eq!(session.delivered.len(), 1);
             session.delivered.remove(0).bytes

@@ -79,21 +79,21 @@ impl Session {
 
     /// Sends bytes, answers the resulting questions, and returns the server's output.
     pub(crate) fn send(&mut self, mut bytes: &[u8]) -> String {
-        let mut said = String::new();
+        let mut output = String::new();
         loop {
-            let taken = self.server.receive(bytes, self.now);
-            bytes = &bytes[taken..];
+            let consumed = self.server.receive(bytes, self.now);
+            bytes = &bytes[consumed..];
             while let Some(event) = self.server.next_event() {
                 self.answer(event);
                 if self.server.tls_started(self.now).is_ok() {
                     // Clear text after STARTTLS never reaches the state machine.
-                    said += &self.output();
-                    return said;
+                    output += &self.output();
+                    return output;
                 }
             }
-            said += &self.output();
+            output += &self.output();
             if bytes.is_empty() {
-                return said;
+                return output;
             }
             assert!(self.server.wants_input(), "the machine is stuck");
         }
@@ -196,21 +196,21 @@ impl Session {
 /// Plays a transcript and returns the session at its end.
 pub(crate) fn play(config: Config, transcript: &str) -> Session {
     let mut session = Session::new(config);
-    go_on(&mut session, transcript);
+    continue_transcript(&mut session, transcript);
     session
 }
 
 /// Plays a transcript on a connection that is already open.
-pub(crate) fn go_on(session: &mut Session, transcript: &str) {
+pub(crate) fn continue_transcript(session: &mut Session, transcript: &str) {
     let mut to_send = Vec::new();
-    let mut said = String::new();
+    let mut output = String::new();
     for line in transcript.lines().map(str::trim_start).filter(|line| !line.is_empty()) {
         if let Some(expected) = line.strip_prefix("S: ") {
             if !to_send.is_empty() {
-                assert_eq!(said, "", "said before `{line}` and not expected");
-                said = session.send(&std::mem::take(&mut to_send));
+                assert_eq!(output, "", "said before `{line}` and not expected");
+                output = session.send(&std::mem::take(&mut to_send));
             }
-            said = expect_line(&said, expected);
+            output = expect_line(&output, expected);
         } else if let Some(text) = line.strip_prefix("C:") {
             to_send.extend_from_slice(&unescape(text.strip_prefix(' ').unwrap_or(text)));
             to_send.extend_from_slice(b"\r\n");
@@ -220,11 +220,11 @@ pub(crate) fn go_on(session: &mut Session, transcript: &str) {
             panic!("`{line}` is not part of a transcript");
         }
     }
-    assert_eq!(said + &session.send(&to_send), "", "said at the end and not expected");
+    assert_eq!(output + &session.send(&to_send), "", "said at the end and not expected");
 }
 
-fn expect_line(said: &str, expected: &str) -> String {
-    let (line, rest) = said
+fn expect_line(output: &str, expected: &str) -> String {
+    let (line, rest) = output
         .split_once("\r\n")
         .unwrap_or_else(|| panic!("silence where `{expected}` was expected"));
     match expected.strip_suffix("...") {

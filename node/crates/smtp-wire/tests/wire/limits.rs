@@ -27,12 +27,12 @@ fn an_overlong_command_is_refused_and_the_next_one_read() {
 }
 
 #[test]
-fn one_recipient_too_many_is_for_another_transaction() {
+fn recipient_over_the_limit_is_deferred_to_another_transaction() {
     let mut session = smtp();
     session.send(b"MAIL FROM:<>\r\n");
     for at in 0..limits::RECIPIENTS_MAX {
-        let said = session.send(format!("RCPT TO:<u{at}@demo.test>\r\n").as_bytes());
-        assert!(said.starts_with("250 2.1.5 "), "{said}");
+        let output = session.send(format!("RCPT TO:<u{at}@demo.test>\r\n").as_bytes());
+        assert!(output.starts_with("250 2.1.5 "), "{output}");
     }
     assert!(session.send(b"RCPT TO:<more@demo.test>\r\n").starts_with("452 4.5.3 "));
     session.send(b"DATA\r\n.\r\n");
@@ -42,9 +42,9 @@ fn one_recipient_too_many_is_for_another_transaction() {
 #[test]
 fn too_many_errors_end_the_connection() {
     let mut session = smtp();
-    let said = session.send(&b"RCPT TO:<a@b.example>\r\n".repeat(limits::ERRORS_MAX as usize + 5));
-    assert_eq!(said.matches("503 5.5.1 ").count(), limits::ERRORS_MAX as usize + 1);
-    assert!(said.ends_with("421 4.7.0 too many errors\r\n"), "{said}");
+    let output = session.send(&b"RCPT TO:<a@b.example>\r\n".repeat(limits::ERRORS_MAX as usize + 5));
+    assert_eq!(output.matches("503 5.5.1 ").count(), limits::ERRORS_MAX as usize + 1);
+    assert!(output.ends_with("421 4.7.0 too many errors\r\n"), "{output}");
     assert_eq!(session.closed, Some(CloseReason::TooManyErrors));
     assert_eq!(session.send(b"NOOP\r\n"), "");
 }
@@ -66,7 +66,7 @@ fn a_few_unknown_commands_end_the_connection() {
 }
 
 #[test]
-fn guessing_names_ends_the_connection() {
+fn guessing_recipients_ends_the_connection() {
     let mut session = smtp();
     session.send(b"MAIL FROM:<>\r\n");
     session.send(&b"RCPT TO:<nobody@demo.test>\r\n".repeat(limits::REFUSED_RECIPIENTS_MAX as usize));
@@ -76,19 +76,19 @@ fn guessing_names_ends_the_connection() {
 }
 
 #[test]
-fn commands_that_lead_nowhere_are_bounded_between_messages() {
+fn junk_commands_are_limited_between_messages() {
     let mut session = smtp();
-    let most = b"NOOP\r\n".repeat(limits::FRUITLESS_COMMANDS_MAX as usize - 1);
-    session.send(&most);
+    let noops_below_limit = b"NOOP\r\n".repeat(limits::JUNK_COMMANDS_MAX as usize - 1);
+    session.send(&noops_below_limit);
     session.send(b"MAIL FROM:<>\r\nRCPT TO:<user1@demo.test>\r\nDATA\r\n.\r\n");
-    session.send(&most);
+    session.send(&noops_below_limit);
     assert_eq!(session.closed, None);
     session.send(b"NOOP\r\nRSET\r\n");
     assert_eq!(session.closed, Some(CloseReason::TooManyCommands));
 }
 
 #[test]
-fn a_connection_has_a_last_transaction() {
+fn transactions_per_connection_are_limited() {
     let mut session = smtp();
     for _ in 0..limits::TRANSACTIONS_MAX {
         session.send(b"MAIL FROM:<>\r\nRCPT TO:<user1@demo.test>\r\nDATA\r\n.\r\n");

@@ -25,7 +25,7 @@ fn any_config() -> impl Strategy<Value = Config> {
 
 /// Fragments that reach deep states of the machine, mixed with arbitrary bytes.
 fn any_input() -> impl Strategy<Value = Vec<u8>> {
-    let words = prop::sample::select(vec![
+    let fragments = prop::sample::select(vec![
         &b"EHLO a\r\n"[..],
         b"LHLO a\r\n",
         b"HELO a\r\n",
@@ -56,7 +56,7 @@ fn any_input() -> impl Strategy<Value = Vec<u8>> {
         b"QUIT\r\n",
     ]);
     let piece = prop_oneof![
-        8 => words.prop_map(<[u8]>::to_vec),
+        8 => fragments.prop_map(<[u8]>::to_vec),
         1 => prop::collection::vec(any::<u8>(), 0..40),
     ];
     prop::collection::vec(piece, 0..40).prop_map(|pieces| pieces.concat())
@@ -73,14 +73,14 @@ fn run(config: &Config, input: &[u8], cuts: &[usize]) -> (Vec<Event>, Vec<u8>) {
     let mut cuts = cuts.iter().cycle();
     while !rest.is_empty() {
         let end = (*cuts.next().unwrap()).min(rest.len());
-        let taken = server.receive(&rest[..end], now);
-        rest = &rest[taken..];
+        let consumed = server.receive(&rest[..end], now);
+        rest = &rest[consumed..];
         while let Some(event) = server.next_event() {
             answer(&mut server, &event);
             join(&mut events, event);
         }
         output.extend_from_slice(&server.take_output());
-        if taken == 0 {
+        if consumed == 0 {
             break;
         }
     }
@@ -113,7 +113,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(2_000))]
 
     #[test]
-    fn any_cutting_of_any_input_gives_the_same_events_and_replies(
+    fn any_chunking_of_any_input_gives_the_same_events_and_replies(
         config in any_config(),
         input in any_input(),
         cuts in prop::collection::vec(1_usize..50, 1..8),
@@ -124,7 +124,7 @@ proptest! {
     }
 
     #[test]
-    fn what_is_stuffed_comes_out_as_it_was(
+    fn dot_stuffed_message_round_trips(
         lines in prop::collection::vec("[.]{0,3}[ -~]{0,20}", 0..12),
         cuts in prop::collection::vec(1_usize..50, 1..8),
     ) {

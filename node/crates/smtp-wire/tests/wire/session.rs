@@ -1,6 +1,6 @@
 //! Commands of plain SMTP, each as a transcript.
 
-use crate::harness::{Session, config, go_on, play, wire};
+use crate::harness::{Session, config, continue_transcript, play, wire};
 use smtp_wire::{CloseReason, Event, HelloVerb, Machine, Profile, WrongAnswer, replies};
 
 #[test]
@@ -171,7 +171,7 @@ fn each_malformed_path_or_parameter_has_its_reply() {
 }
 
 #[test]
-fn a_second_greeting_gives_the_transaction_up() {
+fn second_greeting_aborts_the_transaction() {
     let session = play(
         config(Profile::Smtp),
         "C: HELO a
@@ -190,7 +190,7 @@ fn a_second_greeting_gives_the_transaction_up() {
 }
 
 #[test]
-fn lines_end_with_crlf_and_nothing_less() {
+fn command_lines_must_end_with_crlf() {
     let session = play(
         config(Profile::Smtp),
         "C- NOOP\\n
@@ -220,21 +220,21 @@ fn a_web_request_is_cut_off_before_its_body_is_read() {
 }
 
 #[test]
-fn input_behind_an_open_question_waits_and_is_bounded() {
+fn input_after_a_pending_question_is_buffered_and_bounded() {
     let mut session = Session::new(config(Profile::Smtp));
     session.send(b"HELO a\r\n");
     let server = &mut session.server;
     let flood = b"NOOP\r\n".repeat(100_000);
     server.receive(b"MAIL FROM:<>\r\n", session.now);
     assert!(matches!(server.next_event(), Some(Event::Mail(_))));
-    let taken = server.receive(&flood, session.now);
-    assert!(taken < flood.len() && !server.wants_input());
+    let consumed = server.receive(&flood, session.now);
+    assert!(consumed < flood.len() && !server.wants_input());
     assert_eq!(server.next_event(), None);
     assert!(server.take_output().is_empty());
     server.accept().unwrap();
     assert_eq!(server.next_event(), Some(Event::Closed(CloseReason::TooManyCommands)));
-    let said = String::from_utf8(server.take_output().to_vec()).unwrap();
-    assert!(said.starts_with("250 2.1.0 "), "{said}");
+    let output = String::from_utf8(server.take_output().to_vec()).unwrap();
+    assert!(output.starts_with("250 2.1.0 "), "{output}");
 }
 
 #[test]
@@ -273,12 +273,12 @@ fn a_421_of_the_session_closes_the_connection() {
     assert!(matches!(server.next_event(), Some(Event::Mail(_))));
     server.refuse(replies::too_many_connections()).unwrap();
     assert_eq!(server.next_event(), Some(Event::Closed(CloseReason::BySession)));
-    let said = String::from_utf8(server.take_output().to_vec()).unwrap();
-    assert_eq!(said, wire(&replies::too_many_connections()));
+    let output = String::from_utf8(server.take_output().to_vec()).unwrap();
+    assert_eq!(output, wire(&replies::too_many_connections()));
 }
 
 #[test]
-fn whether_the_final_reply_was_seen_is_known_by_what_follows_it() {
+fn final_reply_counts_as_seen_once_more_input_arrives() {
     let mut session = Session::new(config(Profile::Smtp));
     session.send(b"HELO a\r\nMAIL FROM:<>\r\nRCPT TO:<postmaster>\r\nDATA\r\nx\r\n.\r\n");
     assert!(session.server.is_final_reply_unseen());
@@ -287,7 +287,7 @@ fn whether_the_final_reply_was_seen_is_known_by_what_follows_it() {
 }
 
 #[test]
-fn addresses_have_utf8_only_in_a_transaction_that_says_so() {
+fn utf8_addresses_require_smtputf8() {
     let session = play(
         config(Profile::Smtp),
         "C: HELO a
@@ -310,11 +310,11 @@ fn addresses_have_utf8_only_in_a_transaction_that_says_so() {
 }
 
 #[test]
-fn notices_can_be_asked_for_where_dsn_is_offered() {
+fn dsn_parameters_are_accepted_if_dsn_is_offered() {
     let mut session = Session::new(config(Profile::Smtp));
     session.server.offer_dsn();
     assert!(session.send(b"EHLO a\r\n").ends_with("250 DSN\r\n"));
-    go_on(
+    continue_transcript(
         &mut session,
         "C: MAIL FROM:<a@b.example> RET=HDRS ENVID=a+2Bb
          S: 250 2.1.0 ...

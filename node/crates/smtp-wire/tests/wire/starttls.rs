@@ -1,6 +1,6 @@
 //! STARTTLS (RFC 3207).
 
-use crate::harness::{Session, config, go_on, play};
+use crate::harness::{Session, config, continue_transcript, play};
 use smtp_wire::{Config, Event, Machine, Profile, Tls, replies};
 
 fn with_tls() -> Config {
@@ -11,7 +11,7 @@ fn with_tls() -> Config {
 }
 
 #[test]
-fn what_came_in_clear_text_behind_starttls_is_never_read() {
+fn clear_text_after_starttls_is_never_read() {
     let mut session = play(
         with_tls(),
         "C: HELO a
@@ -27,7 +27,7 @@ fn what_came_in_clear_text_behind_starttls_is_never_read() {
          S: 220 2.0.0 ready for TLS",
     );
     assert_eq!(session.resets, 1);
-    go_on(
+    continue_transcript(
         &mut session,
         "C: MAIL FROM:<a@b.example>
          S: 503 5.5.1 say who you are first
@@ -48,7 +48,7 @@ fn what_came_in_clear_text_behind_starttls_is_never_read() {
 }
 
 #[test]
-fn during_the_negotiation_the_machine_takes_nothing() {
+fn no_input_is_consumed_during_the_tls_handshake() {
     let mut session = Session::new(with_tls());
     let server = &mut session.server;
     server.receive(b"STARTTLS\r\n", session.now);

@@ -6,21 +6,21 @@ use crate::harness::{Session, config};
 use smtp_wire::{CloseReason, Event, Machine, Profile, limits};
 
 #[test]
-fn a_command_is_waited_for_from_when_the_session_waits() {
+fn command_timeout_starts_when_the_session_begins_to_wait() {
     let session = Session::new(config(Profile::Smtp));
     let later = session.now + Duration::from_secs(60);
     assert_eq!(session.server.deadline(later), later + limits::COMMAND_TIMEOUT);
 }
 
 #[test]
-fn dripping_a_line_does_not_move_its_deadline() {
+fn slowly_sent_line_does_not_extend_its_deadline() {
     let mut session = Session::new(config(Profile::Smtp));
-    let begun = session.now;
+    let start = session.now;
     for byte in b"NOOP" {
         session.send(&[*byte]);
         session.now += Duration::from_secs(60);
     }
-    assert_eq!(session.server.deadline(session.now), begun + limits::COMMAND_TIMEOUT);
+    assert_eq!(session.server.deadline(session.now), start + limits::COMMAND_TIMEOUT);
     session.send(b"\r\n");
     assert_eq!(
         session.server.deadline(session.now),
@@ -29,14 +29,14 @@ fn dripping_a_line_does_not_move_its_deadline() {
 }
 
 #[test]
-fn dripping_a_message_has_an_end() {
+fn slowly_sent_message_times_out() {
     let mut session = Session::new(config(Profile::Smtp));
     session.send(b"HELO a\r\nMAIL FROM:<>\r\nRCPT TO:<postmaster>\r\nDATA\r\n");
-    let begun = session.now;
-    assert_eq!(session.server.deadline(begun), begun + limits::DATA_TIMEOUT);
+    let start = session.now;
+    assert_eq!(session.server.deadline(start), start + limits::DATA_TIMEOUT);
     session.now += limits::MESSAGE_TIMEOUT - Duration::from_secs(1);
     session.send(b"x");
-    assert_eq!(session.server.deadline(session.now), begun + limits::MESSAGE_TIMEOUT);
+    assert_eq!(session.server.deadline(session.now), start + limits::MESSAGE_TIMEOUT);
 }
 
 #[test]

@@ -29,7 +29,7 @@ fn result(terms: &str, client: &str) -> &'static str {
 
 #[test]
 fn each_term_evaluates_as_in_rfc_7208() {
-    let many = |count| format!("{}+all", "a:near.test ".repeat(count));
+    let repeated_terms = |count| format!("{}+all", "a:near.test ".repeat(count));
     for (terms, expected) in [
         ("ip4:192.0.2.0/31 -all", "pass"),
         ("ip4:192.0.2.2/31 ip6:::/0 ~all", "softfail"),
@@ -60,9 +60,9 @@ fn each_term_evaluates_as_in_rfc_7208() {
         ("a:a.test mx:b.test exists:c.test +all", "permerror"),
         ("mx:mx.test/32 mx:mx.test mx:mx.test", "pass"),
         ("a:a..test mx:b..test exists:c..test +all", "pass"),
-        (&many(10), "pass"),
-        (&many(11), "permerror"),
-        (&format!("redirect=no.test {}", many(10)), "pass"),
+        (&repeated_terms(10), "pass"),
+        (&repeated_terms(11), "permerror"),
+        (&format!("redirect=no.test {}", repeated_terms(10)), "pass"),
         (&"+all ".repeat(2_000), "permerror"),
     ] {
         assert_eq!(result(terms, "192.0.2.1"), expected, "{terms}");
@@ -87,7 +87,7 @@ fn a_client_matches_only_its_own_family() {
 #[test]
 fn macros_expand_to_the_name_that_is_looked_up() {
     let (label, nibbles) = ("x".repeat(60), format!("f.{}8.b.d.0.1.0.0.2.ip6", "0.".repeat(23)));
-    let (long, cut) = (format!("{label}.").repeat(6), format!("{label}.").repeat(4));
+    let (long, truncated) = (format!("{label}.").repeat(6), format!("{label}.").repeat(4));
     for (spec, client, expected) in [
         ("%{s}", "192.0.2.1", "ann-marie.lee+a@bank.test"),
         ("%{S}", "192.0.2.1", "ann-marie.lee%2ba%40bank.test"),
@@ -99,7 +99,7 @@ fn macros_expand_to_the_name_that_is_looked_up() {
         ("a%%b%_c%-d.test.", "192.0.2.1", "a%b c%20d.test"),
         ("%{p}.test", "192.0.2.1", "mail.inner.test.test"),
         ("%{p}.test", "192.0.2.2", "unknown.test"),
-        (&format!("{long}test"), "192.0.2.1", &format!("{cut}test")),
+        (&format!("{long}test"), "192.0.2.1", &format!("{truncated}test")),
     ] {
         let zone = format!(
             "{HOSTS}192.0.2.1 PTR mail.inner.test\nmail.inner.test A 192.0.2.1\n\
@@ -115,10 +115,10 @@ fn macros_expand_to_the_name_that_is_looked_up() {
 
 #[test]
 fn worst_case_record_needs_a_bounded_number_of_dns_queries() {
-    for (hosts, questions) in [(10, 1 + 10 * 11), (11, 2)] {
+    for (hosts, query_count) in [(10, 1 + 10 * 11), (11, 2)] {
         let exchanges = "bank.test MX near.test\n".repeat(hosts);
         let zone = format!("{exchanges}bank.test TXT v=spf1 {}", "mx ".repeat(50));
-        let (result, asked) = check(&zone, ann("192.0.2.1"));
-        assert_eq!((result, asked.len()), ("permerror", questions));
+        let (result, queries) = check(&zone, ann("192.0.2.1"));
+        assert_eq!((result, queries.len()), ("permerror", query_count));
     }
 }

@@ -44,12 +44,12 @@ const NETWORKS: &str = "ip4:192.0.2.1 ip4:192.0.2.0/25 ip4:192.0.2.255/24 ip4:19
 struct Generator(StdRng);
 
 impl Generator {
-    fn pick<'a>(&mut self, words: &'a str) -> &'a str {
-        Vec::from_iter(words.split(' ')).choose(&mut self.0).unwrap()
+    fn pick<'a>(&mut self, choices: &'a str) -> &'a str {
+        Vec::from_iter(choices.split(' ')).choose(&mut self.0).unwrap()
     }
 
     /// Generates a term. `includable` lists the domains that the term may include.
-    fn term(&mut self, others: &str) -> String {
+    fn term(&mut self, includable: &str) -> String {
         let (qualifier, name) = (self.pick("   + - ~ ?"), self.pick(NAMES));
         let (host, prefixes) = (self.pick("a mx A"), self.pick("   /24 /0 /32 //64 //128 /25//120"));
         match self.0.random_range(0..12) {
@@ -58,33 +58,33 @@ impl Generator {
             4 | 5 => format!("{qualifier}{host}:{name}{prefixes}"),
             6 => format!("{qualifier}exists:{name}"),
             7 => format!("{qualifier}{}", self.pick("ptr ptr:far.test ptr:ar.test ptr:%{h}")),
-            8 | 9 => format!("{qualifier}include:{}", self.pick(others)),
-            10 => format!("redirect={}", self.pick(others)),
+            8 | 9 => format!("{qualifier}include:{}", self.pick(includable)),
+            10 => format!("redirect={}", self.pick(includable)),
             _ => self.pick("exp=why.test note= rp=x site-code=ab/cd x.y=%{i}").to_owned(),
         }
     }
 
-    fn record(&mut self, others: &str, has_typo: bool) -> String {
+    fn record(&mut self, includable: &str, has_typo: bool) -> String {
         let mut record = self.pick("v=spf1 v=spf1 V=SPF1").to_owned();
         for _ in 0..self.0.random_range(0..5) {
-            record = format!("{record} {}", self.term(others));
+            record = format!("{record} {}", self.term(includable));
         }
         record = format!("{record} {}", self.pick("  -all ~all ?all all"));
         if has_typo {
             let at = self.0.random_range(0..record.len());
             let end = at + self.0.random_range(0..2);
-            let typed = self.pick("    / / : . . - + = % { } 0 1 9 a r x _ , ; \u{e9}");
-            record.replace_range(at..end, if self.0.random_ratio(1, 8) { " " } else { typed });
+            let typo = self.pick("    / / : . . - + = % { } 0 1 9 a r x _ , ; \u{e9}");
+            record.replace_range(at..end, if self.0.random_ratio(1, 8) { " " } else { typo });
         }
         record
     }
 
     fn zone(&mut self) -> String {
         let has_typo = self.0.random_bool(0.5);
-        let own = self.record("one.test one.test two.test two.test none.test dead.test", has_typo);
+        let main_record = self.record("one.test one.test two.test two.test none.test dead.test", has_typo);
         let one = self.record("two.test", false);
         let two = self.pick("+all -all ip4:192.0.2.1 a:near.test/24 oops");
-        format!("bank.test TXT {own}\none.test TXT {one}\ntwo.test TXT v=spf1 {two}\n{HOSTS}")
+        format!("bank.test TXT {main_record}\none.test TXT {one}\ntwo.test TXT v=spf1 {two}\n{HOSTS}")
     }
 }
 
@@ -138,16 +138,16 @@ fn generated_records_get_the_same_result_as_from_pyspf() {
     let texts = cases
         .iter()
         .map(|(client, zone)| format!("{client} ann-lee@bank.test\n{zone}"));
-    let theirs = pyspf(&Vec::from_iter(texts).join("\n\n"));
-    assert_eq!(theirs.lines().count(), CASES);
+    let pyspf_result = pyspf(&Vec::from_iter(texts).join("\n\n"));
+    assert_eq!(pyspf_result.lines().count(), CASES);
     let (mut counts, mut differences) = (BTreeMap::new(), Vec::new());
-    for ((client, zone), theirs) in cases.iter().zip(theirs.lines()) {
+    for ((client, zone), pyspf_result) in cases.iter().zip(pyspf_result.lines()) {
         let local = "ann-lee";
-        let (ours, _) = check(zone, Sender { local, ..ann(client) });
-        *counts.entry(ours).or_insert(0) += 1;
-        if ours != theirs {
+        let (our_result, _) = check(zone, Sender { local, ..ann(client) });
+        *counts.entry(our_result).or_insert(0) += 1;
+        if our_result != pyspf_result {
             let records = Vec::from_iter(zone.lines().take(3)).join(" | ");
-            differences.push(format!("{client}: {ours}, and pyspf {theirs}: {records}"));
+            differences.push(format!("{client}: {our_result}, and pyspf {pyspf_result}: {records}"));
         }
     }
     println!("{counts:?}");

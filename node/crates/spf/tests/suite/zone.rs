@@ -47,10 +47,10 @@ impl Zone<'_> {
         self.asked.lock().unwrap().push(name.to_owned());
         let mut records = Vec::new();
         for line in self.lines.split('\n') {
-            let mut words = line.trim_start().splitn(3, ' ');
-            match (words.next() == Some(name), words.next()) {
+            let mut fields = line.trim_start().splitn(3, ' ');
+            match (fields.next() == Some(name), fields.next()) {
                 (true, Some("FAIL")) => return Err(()),
-                (true, Some(found)) if found == kind => records.push(words.next().unwrap_or_default().to_owned()),
+                (true, Some(found)) if found == kind => records.push(fields.next().unwrap_or_default().to_owned()),
                 _ => {}
             }
         }

@@ -5,7 +5,7 @@
 
 use cluster_config::admin::{QueueAction, QueueChanged, QueueFilter, QueueRow};
 use delivery::DeliveryContext;
-use delivery::limits::QUEUE_CHANGED_WITHIN;
+use delivery::limits::QUEUE_CHANGE_TIMEOUT;
 use delivery::log::{DeliveryRecord, LoggedOutcome};
 use mail_model::GroupId;
 use mailstore::StoreError;
@@ -41,49 +41,49 @@ pub(super) async fn outbound(
     if context.store.outbound_groups().contains(&group) {
         change.queue.catch_up().await?;
         // From here on, rows may be changed before an error.
-        let done = change.run(filter).await;
-        done.map_err(|error| StoreError::Uncertain(error.to_string()))?;
+        let result = change.run(filter).await;
+        result.map_err(|error| StoreError::Uncertain(error.to_string()))?;
     }
     Ok(change.changed)
 }
 
 impl OutboundPass<'_> {
     async fn run(&mut self, filter: &QueueFilter) -> Result<(), StoreError> {
-        let deadline = Instant::now() + QUEUE_CHANGED_WITHIN;
-        let mut listing = RowBuilder::new(&self.context.directory, self.queue.group());
+        let deadline = Instant::now() + QUEUE_CHANGE_TIMEOUT;
+        let mut row_builder = RowBuilder::new(&self.context.directory, self.queue.group());
         let mut page = self.queue.page(None).await?;
-        while let Some(last) = page.last().map(|entry| entry.name) {
-            let mut chosen = Vec::new();
+        while let Some(last) = page.last().map(|entry| entry.id) {
+            let mut selected = Vec::new();
             for entry in &page {
-                let rows = listing.of(entry).await;
+                let rows = row_builder.build_rows(entry).await;
                 match rows.iter().filter(|row| filter.selects(row)).count() {
                     0 => {}
-                    some if some < rows.len() && self.action != QueueAction::Retry => {
+                    selected_count if selected_count < rows.len() && self.action != QueueAction::Retry => {
                         self.skip(
-                            some,
+                            selected_count,
                             "a message is changed for all its recipients at one domain: name it with --domain",
                         );
                     }
                     _ if Instant::now() >= deadline => {
                         self.skip(rows.len(), "the call timed out: repeat the command");
                     }
-                    _ => chosen.push((entry.name, rows)),
+                    _ => selected.push((entry.id, rows)),
                 }
             }
-            self.apply(chosen).await?;
+            self.apply(selected).await?;
             page = self.queue.page(Some(last)).await?;
         }
         Ok(())
     }
 
-    fn skip(&mut self, deliveries: usize, why: &str) {
+    fn skip(&mut self, deliveries: usize, reason: &str) {
         self.changed.waiting += deliveries;
-        if !self.changed.troubles.iter().any(|problem| problem == why) {
-            self.changed.troubles.push(why.to_owned());
+        if !self.changed.troubles.iter().any(|problem| problem == reason) {
+            self.changed.troubles.push(reason.to_owned());
         }
     }
 
-    async fn apply(&mut self, chosen: Vec<(OutboundRowId, Vec<QueueRow>)>) -> Result<(), StoreError> {
+    async fn apply(&mut self, selected: Vec<(OutboundRowId, Vec<QueueRow>)>) -> Result<(), StoreError> {
         let QueueChanged {
             due,
             held,
@@ -91,7 +91,7 @@ impl OutboundPass<'_> {
             dropped,
             ..
         } = &mut self.changed;
-        let (change, count, given_up) = match self.action {
+        let (change, count, log_text) = match self.action {
             QueueAction::Retry => (OutboundChange::Retry, due, None),
             QueueAction::Hold => (OutboundChange::Hold, held, None),
             QueueAction::Release => (OutboundChange::Release, due, None),
@@ -102,12 +102,12 @@ impl OutboundPass<'_> {
                 Some("an administrator removed it from the queue"),
             ),
         };
-        let names: Vec<_> = chosen.iter().map(|(name, _)| *name).collect();
+        let names: Vec<_> = selected.iter().map(|(name, _)| *name).collect();
         let applied = self.queue.change(change, &names).await?;
-        let changed = chosen.into_iter().zip(applied).filter(|(_, applied)| *applied);
+        let changed = selected.into_iter().zip(applied).filter(|(_, applied)| *applied);
         for row in changed.flat_map(|((_, rows), _)| rows) {
             *count += 1;
-            if let Some(text) = given_up {
+            if let Some(text) = log_text {
                 self.context.delivery_log.record(record(self.context, row, text));
             }
         }

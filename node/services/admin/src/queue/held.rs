@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use async_trait::async_trait;
 use cluster_config::admin::{HeldRow, QueueReason};
 use cluster_directory::Subject;
 use delivery::DeliveryContext;
@@ -17,7 +18,7 @@ use node_base::worker::Worker;
 use tokio::time::{Instant, sleep};
 
 use super::scan::Scan;
-use crate::limits::{HELD_EVERY, HELD_READ_AGAIN_AFTER};
+use crate::limits::{HELD_MAIL_CHECK_INTERVAL, HELD_MAIL_RESCAN_INTERVAL};
 
 /// The held mail last found in the groups that this node leads. Cheap to clone.
 #[derive(Clone, Default)]
@@ -42,7 +43,7 @@ pub struct HeldMailMonitor {
 
 /// The result of one scan of a queue.
 struct HeldCounts {
-    at: Instant,
+    scanned_at: Instant,
     /// The number of held rows in the queue's summary.
     held: u64,
     /// The number of held deliveries per sending limit.
@@ -66,6 +67,7 @@ impl HeldCounts {
     }
 }
 
+#[async_trait]
 impl Worker for HeldMailMonitor {
     const NAME: &'static str = "held-mail";
 
@@ -73,7 +75,7 @@ impl Worker for HeldMailMonitor {
         let mut counts = BTreeMap::new();
         loop {
             let mut groups = self.context.store.outbound_groups();
-            groups.retain(|group| self.context.store.outbound(*group).is_led_here());
+            groups.retain(|group| self.context.store.outbound(*group).is_led_locally());
             counts.retain(|group, _| groups.contains(group));
             for group in groups {
                 if let Err(error) = self.scan_group(group, &mut counts).await {
@@ -82,7 +84,7 @@ impl Worker for HeldMailMonitor {
             }
             let rows = counts.values().flat_map(HeldCounts::rows).collect();
             *self.held.0.lock().unwrap_or_else(PoisonError::into_inner) = rows;
-            sleep(HELD_EVERY).await;
+            sleep(HELD_MAIL_CHECK_INTERVAL).await;
         }
     }
 }
@@ -90,17 +92,19 @@ impl Worker for HeldMailMonitor {
 impl HeldMailMonitor {
     async fn scan_group(&self, group: GroupId, counts: &mut BTreeMap<GroupId, HeldCounts>) -> Result<(), StoreError> {
         let held = self.context.store.outbound(group).summary().await?.held;
-        let before = counts.get(&group);
+        let previous = counts.get(&group);
         if held == 0 {
             counts.remove(&group);
             return Ok(());
         }
         // During a flood the count only grows, so skip the scan. A release of held mail still shows immediately.
-        if before.is_some_and(|before| before.held <= held && before.at.elapsed() < HELD_READ_AGAIN_AFTER) {
+        if previous
+            .is_some_and(|previous| previous.held <= held && previous.scanned_at.elapsed() < HELD_MAIL_RESCAN_INTERVAL)
+        {
             return Ok(());
         }
         let (deliveries, restored) = count_held(&self.context, group).await?;
-        let is_new = |name: &&String| before.is_none_or(|before| !before.deliveries.contains_key(*name));
+        let is_new = |name: &&String| previous.is_none_or(|previous| !previous.deliveries.contains_key(*name));
         for name in deliveries.keys().filter(is_new) {
             let text = format!("{name} has used up its allowance, and its further mail to other sites is held");
             self.journal
@@ -110,7 +114,7 @@ impl HeldMailMonitor {
         counts.insert(
             group,
             HeldCounts {
-                at,
+                scanned_at: at,
                 held,
                 deliveries,
                 restored,
@@ -135,10 +139,10 @@ async fn count_held(context: &DeliveryContext, group: GroupId) -> Result<(BTreeM
 
 fn advice(name: &str) -> Vec<String> {
     let is_account = name.contains('@') && !name.starts_with("via:");
-    let stolen = format!("if the password is stolen: holdfast account passwd {name}");
+    let password_advice = format!("if the password is stolen: holdfast account passwd {name}");
     let steps = [
         Some(format!("see what waits: holdfast queue list --from {name}")),
-        is_account.then_some(stolen),
+        is_account.then_some(password_advice),
         Some(format!(
             "if it is spam: holdfast queue remove --from {name} --reason allowance"
         )),

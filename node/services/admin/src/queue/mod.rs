@@ -56,7 +56,7 @@ pub(super) async fn sum(node: CallContext, call: SumQueue) -> Result<Vec<QueueSu
     let mut sums = BTreeMap::new();
     while let Some(rows) = scan.next().await? {
         let selected = rows.into_iter().filter(|row| call.filter.selects(row));
-        selected.for_each(|row| QueueSum::of(row, call.by).add_to(&mut sums));
+        selected.for_each(|row| QueueSum::from_row(row, call.by).add_to(&mut sums));
     }
     Ok(sums.into_values().collect())
 }
@@ -83,7 +83,7 @@ async fn change_all(context: &DeliveryContext, call: &ChangeQueue) -> Result<Que
     if !matches!(action, QueueAction::Hold | QueueAction::Release) {
         let worker = QueueWorker::new(context);
         match Box::pin(worker.change(group, action, &call.filter)).await {
-            Ok(here) => changed.add(here),
+            Ok(local_changes) => changed.add(local_changes),
             Err(error) if changed == QueueChanged::default() => return Err(error.into()),
             Err(error) => return Err(ApiError::uncertain(error)),
         }

@@ -7,7 +7,7 @@ use cluster_directory::{Directory, Read};
 use delivery::undeliverable::Retention;
 use mail_model::{AccountId, GroupId, Mailbox, original_address};
 use mailstore::query::{OutboundEntry, UndeliverableEntry};
-use mailstore::record::{DsnTarget, Hold, Originator, OutboundRecipient, RemoteOutcome, UndeliverableTo};
+use mailstore::record::{DsnTarget, Hold, Originator, OutboundRecipient, RemoteOutcome, UndeliverableRecipient};
 
 /// Builds the rows, and caches the addresses of their accounts.
 pub(super) struct RowBuilder<'d> {
@@ -26,10 +26,10 @@ impl<'d> RowBuilder<'d> {
         }
     }
 
-    pub(super) async fn of(&mut self, entry: &OutboundEntry) -> Vec<QueueRow> {
-        let OutboundEntry { name, message, row } = entry;
+    pub(super) async fn build_rows(&mut self, entry: &OutboundEntry) -> Vec<QueueRow> {
+        let OutboundEntry { id: name, message, row } = entry;
         let charged_to = self.charged_to(&message.envelope.originator).await;
-        let listed = |to: &OutboundRecipient| QueueRow {
+        let to_row = |to: &OutboundRecipient| QueueRow {
             id: name.delivery.to_string(),
             sender: original_sender(&message.envelope.dsn_target),
             recipient: to.mailbox.to_string(),
@@ -38,7 +38,7 @@ impl<'d> RowBuilder<'d> {
             target: 0,
             queued_ms: name.queued_ms,
             attempts: row.attempts,
-            next_ms: if row.hold.is_some() { 0 } else { row.attempt_ms },
+            next_ms: if row.hold.is_some() { 0 } else { row.next_attempt_ms },
             is_full: false,
             reason: Some(match (row.hold, &to.last_outcome) {
                 (Some(Hold::Administrator), _) => QueueReason::Held,
@@ -52,15 +52,15 @@ impl<'d> RowBuilder<'d> {
             original_recipient: forwarded_from(to.dsn.original.as_deref(), &to.mailbox),
             expires_ms: None,
         };
-        row.listed().map(listed).collect()
+        row.listed_recipients().map(to_row).collect()
     }
 
     /// Returns one row per recipient of the message, in order.
-    pub(super) async fn of_undeliverable(&mut self, entry: &UndeliverableEntry) -> Vec<QueueRow> {
-        let UndeliverableEntry { name, message } = entry;
+    pub(super) async fn build_undeliverable_rows(&mut self, entry: &UndeliverableEntry) -> Vec<QueueRow> {
+        let UndeliverableEntry { id: name, message } = entry;
         let charged_to = self.charged_to(&message.envelope.originator).await;
         let policy = self.directory.policy(Read::Local).await.ok();
-        let listed = |to: &UndeliverableTo| QueueRow {
+        let to_row = |to: &UndeliverableRecipient| QueueRow {
             id: name.delivery.to_string(),
             sender: original_sender(&message.envelope.dsn_target),
             recipient: to.mailbox.to_string(),
@@ -74,10 +74,10 @@ impl<'d> RowBuilder<'d> {
             original_recipient: forwarded_from(to.original.as_deref(), &to.mailbox),
             expires_ms: policy
                 .as_ref()
-                .map(|policy| name.queued_ms + Retention::of(policy).duration_ms()),
+                .map(|policy| name.queued_ms + Retention::from_policy(policy).duration_ms()),
             ..QueueRow::default()
         };
-        message.recipients.iter().map(listed).collect()
+        message.recipients.iter().map(to_row).collect()
     }
 
     async fn charged_to(&mut self, originator: &Originator) -> Option<String> {
@@ -98,8 +98,8 @@ impl<'d> RowBuilder<'d> {
 }
 
 /// Forwarded mail is listed under its original sender, not the rewritten sender.
-fn original_sender(notices_to: &DsnTarget) -> String {
-    match notices_to {
+fn original_sender(dsn_target: &DsnTarget) -> String {
+    match dsn_target {
         DsnTarget::Trusted(sender) | DsnTarget::Unverified(sender) => sender.to_string(),
         DsnTarget::Nobody => String::new(),
     }

@@ -17,8 +17,8 @@ const UNDELIVERABLE: &str = "undeliverable";
 pub(super) struct Scan<'s> {
     store: &'s Mailstore,
     group: GroupId,
-    rows: RowBuilder<'s>,
-    at: Cursor,
+    row_builder: RowBuilder<'s>,
+    position: Cursor,
     /// The number of local deliveries that an earlier scan has read.
     already_read: usize,
     reads_undeliverable: bool,
@@ -36,8 +36,8 @@ impl<'s> Scan<'s> {
         Self {
             store: &context.store,
             group,
-            rows: RowBuilder::new(&context.directory, group),
-            at: Cursor::Local(0, None),
+            row_builder: RowBuilder::new(&context.directory, group),
+            position: Cursor::Local(0, None),
             already_read: 0,
             reads_undeliverable: false,
         }
@@ -51,36 +51,38 @@ impl<'s> Scan<'s> {
 
     /// Returns the next rows, possibly empty, or `None` at the end.
     pub(super) async fn next(&mut self) -> Result<Option<Vec<QueueRow>>, StoreError> {
-        if let Cursor::Local(read, last) = &mut self.at {
+        if let Cursor::Local(read_count, last) = &mut self.position {
             let mut page = self.store.queued(self.group, u64::MAX, last.as_deref()).await?;
             if !page.is_empty() {
-                let new = page.iter().skip(self.already_read.saturating_sub(*read));
+                let new = page.iter().skip(self.already_read.saturating_sub(*read_count));
                 let rows = new.map(|delivery| queue_row(self.group, delivery)).collect();
-                (*read, *last) = (*read + page.len(), page.pop().map(Box::new));
+                (*read_count, *last) = (*read_count + page.len(), page.pop().map(Box::new));
                 return Ok(Some(rows));
             }
-            self.at = Cursor::Outbound(None);
+            self.position = Cursor::Outbound(None);
         }
         let (queue, mut rows) = (self.store.outbound(self.group), Vec::new());
-        if let (Cursor::Outbound(after), true) = (&mut self.at, self.store.outbound_groups().contains(&self.group)) {
+        if let (Cursor::Outbound(after), true) =
+            (&mut self.position, self.store.outbound_groups().contains(&self.group))
+        {
             let page = queue.page(*after).await?;
             if let Some(last) = page.last() {
-                *after = Some(last.name);
+                *after = Some(last.id);
                 for entry in &page {
-                    rows.extend(self.rows.of(entry).await);
+                    rows.extend(self.row_builder.build_rows(entry).await);
                 }
                 return Ok(Some(rows));
             }
-            self.at = Cursor::Undeliverable(None);
+            self.position = Cursor::Undeliverable(None);
         }
-        let (Cursor::Undeliverable(after), true) = (&mut self.at, self.reads_undeliverable) else {
+        let (Cursor::Undeliverable(after), true) = (&mut self.position, self.reads_undeliverable) else {
             return Ok(None);
         };
         let page = queue.undeliverable(*after).await?;
         let Some(last) = page.last() else { return Ok(None) };
-        *after = Some(last.name);
+        *after = Some(last.id);
         for entry in &page {
-            rows.extend(self.rows.of_undeliverable(entry).await);
+            rows.extend(self.row_builder.build_undeliverable_rows(entry).await);
         }
         Ok(Some(rows))
     }
@@ -88,7 +90,7 @@ impl<'s> Scan<'s> {
     /// Returns the cursor after a page, for [`Self::resume_from`].
     pub(super) fn cursor(&self) -> String {
         let encode = |name: &OutboundRowId| format!("{} {} {}", name.queued_ms, name.delivery, name.number);
-        match &self.at {
+        match &self.position {
             Cursor::Local(read, _) => read.to_string(),
             Cursor::Outbound(None) => usize::MAX.to_string(),
             Cursor::Outbound(Some(name)) => encode(name),
@@ -107,10 +109,12 @@ impl<'s> Scan<'s> {
             })
         };
         match cursor.split(' ').collect::<Vec<_>>()[..] {
-            [UNDELIVERABLE] => self.at = Cursor::Undeliverable(None),
-            [UNDELIVERABLE, ms, delivery, number] => self.at = Cursor::Undeliverable(Some(name(ms, delivery, number)?)),
+            [UNDELIVERABLE] => self.position = Cursor::Undeliverable(None),
+            [UNDELIVERABLE, ms, delivery, number] => {
+                self.position = Cursor::Undeliverable(Some(name(ms, delivery, number)?))
+            }
             [read] => self.already_read = read.parse().ok()?,
-            [ms, delivery, number] => self.at = Cursor::Outbound(Some(name(ms, delivery, number)?)),
+            [ms, delivery, number] => self.position = Cursor::Outbound(Some(name(ms, delivery, number)?)),
             _ => return None,
         }
         Some(())
@@ -120,7 +124,7 @@ impl<'s> Scan<'s> {
 /// The queue depth of a group.
 pub struct Depth {
     /// Local deliveries. Counting stops above [`QUEUE_ROWS_MAX`].
-    pub here: usize,
+    pub local_deliveries: usize,
     /// Outbound messages, counted once per domain.
     pub outbound: u64,
     /// Outbound messages that are held.
@@ -131,21 +135,21 @@ pub struct Depth {
 
 /// Counts queued mail without scanning the outbound queue, which may be large.
 pub async fn depth(store: &Mailstore, group: GroupId) -> Result<Depth, StoreError> {
-    let mut here: Vec<QueuedDelivery> = Vec::new();
-    while here.len() <= QUEUE_ROWS_MAX {
-        let page = store.queued(group, u64::MAX, here.last()).await?;
+    let mut local_queue: Vec<QueuedDelivery> = Vec::new();
+    while local_queue.len() <= QUEUE_ROWS_MAX {
+        let page = store.queued(group, u64::MAX, local_queue.last()).await?;
         if page.is_empty() {
             break;
         }
-        here.extend(page);
+        local_queue.extend(page);
     }
     let outbound = match store.outbound_groups().contains(&group) {
         true => store.outbound(group).summary().await?,
         false => Default::default(),
     };
-    let times = here.iter().map(|delivery| delivery.row().queued_ms);
+    let times = local_queue.iter().map(|delivery| delivery.row().queued_ms);
     Ok(Depth {
-        here: here.len(),
+        local_deliveries: local_queue.len(),
         outbound: outbound.rows,
         held: outbound.held,
         oldest_ms: times.chain(outbound.oldest_ms).min(),

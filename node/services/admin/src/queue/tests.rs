@@ -22,7 +22,7 @@ async fn queue(node: &TestNode, domain: &str, recipients: usize) -> u32 {
         relayer: node.services.delivery.relay_policy.relay_host(peer),
         is_secure: false,
         hello: None,
-        answers_each: false,
+        replies_per_recipient: false,
         refusal_outcome: |refusal| panic!("{refusal:?}"),
     };
     let mut transaction = Transaction::new(
@@ -62,7 +62,7 @@ async fn pages_list_every_delivery_once() {
     let mut scan = Scan::new(&node.services.delivery, group);
     let first = scan.next().await.unwrap().unwrap();
     let (filter, after) = (QueueFilter::default(), Some(scan.cursor()));
-    let rest = page(
+    let second_page = page(
         &node.services.delivery,
         ListQueue {
             group: group.0,
@@ -72,8 +72,11 @@ async fn pages_list_every_delivery_once() {
     )
     .await
     .unwrap();
-    assert_eq!((first.len(), rest.rows.len(), rest.more), (QUEUE_PAGE, 1, false));
-    assert!(!first.contains(&rest.rows[0]));
+    assert_eq!(
+        (first.len(), second_page.rows.len(), second_page.more),
+        (QUEUE_PAGE, 1, false)
+    );
+    assert!(!first.contains(&second_page.rows[0]));
 }
 
 #[tokio::test]
@@ -95,24 +98,24 @@ async fn queue_change_affects_only_selected_deliveries() {
         .await
         .unwrap();
         let (filter, after) = (QueueFilter::default(), None);
-        let left = page(&node.services.delivery, ListQueue { group, filter, after })
+        let remaining = page(&node.services.delivery, ListQueue { group, filter, after })
             .await
             .unwrap()
             .rows;
-        let count = |reason| left.iter().filter(|row| row.reason() == reason).count();
+        let count = |reason| remaining.iter().filter(|row| row.reason() == reason).count();
         (
             changed,
             [QueueReason::New, QueueReason::Held, QueueReason::Allowance].map(count),
         )
     };
-    let (changed, left) = change(QueueAction::Remove, r#""recipient": "u0@a.example""#).await;
-    assert_eq!((changed.dropped, changed.waiting, left), (0, 1, [2, 0, 4]));
-    let (changed, left) = change(QueueAction::Hold, r#""domain": "a.example""#).await;
-    assert_eq!((changed.held, left), (2, [0, 2, 4]));
-    let (changed, left) = change(QueueAction::Release, r#""from": "10.1.2.3", "reason": "allowance""#).await;
-    assert_eq!((changed.due, left), (4, [4, 2, 0]));
-    let (changed, left) = change(QueueAction::Remove, r#""reason": "held""#).await;
-    assert_eq!((changed.dropped, left), (2, [4, 0, 0]));
-    let (changed, left) = change(QueueAction::Bounce, r#""domain": "b.example""#).await;
-    assert_eq!((changed.removed, left), (4, [0, 0, 0]));
+    let (changed, remaining) = change(QueueAction::Remove, r#""recipient": "u0@a.example""#).await;
+    assert_eq!((changed.dropped, changed.waiting, remaining), (0, 1, [2, 0, 4]));
+    let (changed, remaining) = change(QueueAction::Hold, r#""domain": "a.example""#).await;
+    assert_eq!((changed.held, remaining), (2, [0, 2, 4]));
+    let (changed, remaining) = change(QueueAction::Release, r#""from": "10.1.2.3", "reason": "allowance""#).await;
+    assert_eq!((changed.due, remaining), (4, [4, 2, 0]));
+    let (changed, remaining) = change(QueueAction::Remove, r#""reason": "held""#).await;
+    assert_eq!((changed.dropped, remaining), (2, [4, 0, 0]));
+    let (changed, remaining) = change(QueueAction::Bounce, r#""domain": "b.example""#).await;
+    assert_eq!((changed.removed, remaining), (4, [0, 0, 0]));
 }

@@ -4,7 +4,7 @@
 
 use cluster_config::admin::{ChangeQueue, QueueAction, QueueChanged, QueueFilter};
 use delivery::DeliveryContext;
-use delivery::limits::QUEUE_CHANGED_WITHIN;
+use delivery::limits::QUEUE_CHANGE_TIMEOUT;
 use delivery::undeliverable::{Recipients, ReleaseError, release, remove};
 use mail_model::GroupId;
 use mailstore::StoreError;
@@ -37,7 +37,7 @@ pub(super) async fn change(
         return Ok(QueueChanged::default());
     }
     let redirect = match &call.redirect {
-        Some(address) => Some(Recipients::of(context, address).await.map_err(release_error)?),
+        Some(address) => Some(Recipients::resolve(context, address).await.map_err(release_error)?),
         None => None,
     };
     queue.catch_up().await?;
@@ -45,7 +45,7 @@ pub(super) async fn change(
         context,
         queue,
         redirect,
-        deadline: Instant::now() + QUEUE_CHANGED_WITHIN,
+        deadline: Instant::now() + QUEUE_CHANGE_TIMEOUT,
         changed: QueueChanged::default(),
     };
     // From here on, mail may be changed before an error.
@@ -65,29 +65,35 @@ fn release_error(error: ReleaseError) -> ApiError {
 
 impl UndeliverablePass<'_> {
     async fn run(&mut self, action: QueueAction, filter: &QueueFilter) -> Result<(), StoreError> {
-        let mut listing = RowBuilder::new(&self.context.directory, self.queue.group());
+        let mut row_builder = RowBuilder::new(&self.context.directory, self.queue.group());
         // A released message that fails immediately is appended again. This pass must stop before it reaches such a message.
-        let mut left = usize::try_from(self.queue.undeliverable_total().await?.messages).unwrap_or(usize::MAX);
+        let mut remaining = usize::try_from(self.queue.undeliverable_total().await?.messages).unwrap_or(usize::MAX);
         let mut after = None;
         loop {
             let mut page = self.queue.undeliverable(after).await?;
-            page.truncate(left);
+            page.truncate(remaining);
             let Some(last) = page.last() else { return Ok(()) };
-            (after, left) = (Some(last.name), left - page.len());
-            let mut chosen = Vec::new();
+            (after, remaining) = (Some(last.id), remaining - page.len());
+            let mut selections = Vec::new();
             for entry in &page {
-                let rows = listing.of_undeliverable(entry).await;
+                let rows = row_builder.build_undeliverable_rows(entry).await;
                 let all = entry.message.recipients.iter().zip(&rows);
                 let places = Vec::from_iter(all.filter(|(_, row)| filter.selects(row)).map(|(to, _)| to.index));
-                let name = entry.name;
-                chosen.extend((!places.is_empty()).then_some((entry, RecipientSelection { name, indexes: places })));
+                let name = entry.id;
+                selections.extend((!places.is_empty()).then_some((
+                    entry,
+                    RecipientSelection {
+                        id: name,
+                        indexes: places,
+                    },
+                )));
             }
             if action == QueueAction::Remove {
-                let why = (0, "an administrator removed it from the queue");
-                self.changed.dropped += remove(self.context, &self.queue, &chosen, why).await?.recipients;
+                let reason = (0, "an administrator removed it from the queue");
+                self.changed.dropped += remove(self.context, &self.queue, &selections, reason).await?.recipients;
                 continue;
             }
-            for (entry, selected) in chosen {
+            for (entry, selected) in selections {
                 self.release(entry, selected).await;
             }
         }

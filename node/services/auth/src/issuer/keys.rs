@@ -25,8 +25,8 @@ impl Key {
     fn parse(value: Value) -> Option<Self> {
         let jwk: Jwk = serde_json::from_value(value).ok()?;
         let public = DecodingKey::from_jwk(&jwk).ok()?;
-        let signs = matches!(jwk.common.public_key_use, None | Some(PublicKeyUse::Signature));
-        (signs && public.family() != AlgorithmFamily::Hmac).then_some(Self {
+        let is_signing_key = matches!(jwk.common.public_key_use, None | Some(PublicKeyUse::Signature));
+        (is_signing_key && public.family() != AlgorithmFamily::Hmac).then_some(Self {
             id: jwk.common.key_id,
             algorithm: jwk.common.key_algorithm,
             public,
@@ -37,7 +37,9 @@ impl Key {
     pub(super) fn matches(&self, header: &Header) -> bool {
         (header.kid.is_none() || self.id.is_none() || header.kid == self.id)
             && self.public.family() == header.alg.family()
-            && self.algorithm.is_none_or(|only| only == KeyAlgorithm::from(header.alg))
+            && self
+                .algorithm
+                .is_none_or(|allowed_algorithm| allowed_algorithm == KeyAlgorithm::from(header.alg))
     }
 }
 
@@ -57,9 +59,9 @@ struct KeySet {
 pub(super) async fn fetch(config: &OauthConfig) -> anyhow::Result<Vec<Key>> {
     let set: KeySet = match &config.keys {
         KeySource::File(file) => {
-            let (at, file) = (format!("read {}", file.display()), file.clone());
+            let (error_context, file) = (format!("read {}", file.display()), file.clone());
             let read = move || anyhow::Ok(serde_json::from_str::<KeySet>(&text::read_file(&file)?)?);
-            spawn_blocking(read).await?.context(at)?
+            spawn_blocking(read).await?.context(error_context)?
         }
         KeySource::Url(url) => get(config, url).await?,
         KeySource::Discovery => {
@@ -77,7 +79,7 @@ pub(super) async fn fetch(config: &OauthConfig) -> anyhow::Result<Vec<Key>> {
 }
 
 async fn get<T: DeserializeOwned>(config: &OauthConfig, url: &str) -> anyhow::Result<T> {
-    let at = || format!("get {url}");
+    let error_context = || format!("get {url}");
     let downloaded = download(url, config.root.clone(), ISSUER_DOCUMENT_BYTES_MAX).await;
-    serde_json::from_slice(&downloaded.with_context(at)?.1).with_context(at)
+    serde_json::from_slice(&downloaded.with_context(error_context)?.1).with_context(error_context)
 }

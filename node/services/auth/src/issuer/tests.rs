@@ -37,18 +37,18 @@ impl Rig {
             TcpListener::bind("127.0.0.1:0").await.unwrap(),
         );
         let url = format!("https://{}", socket.local_addr().unwrap());
-        let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+        let certificate = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
         let root = dir.path().join("root.pem");
-        std::fs::write(&root, made.cert.pem()).unwrap();
-        let key = PrivatePkcs8KeyDer::from(made.signing_key.serialize_der());
+        std::fs::write(&root, certificate.cert.pem()).unwrap();
+        let key = PrivatePkcs8KeyDer::from(certificate.signing_key.serialize_der());
         let tls = ServerConfig::builder_with_provider(Arc::new(default_provider()))
             .with_safe_default_protocol_versions()
             .unwrap()
             .with_no_client_auth()
-            .with_single_cert(vec![made.cert.der().clone()], key.into());
+            .with_single_cert(vec![certificate.cert.der().clone()], key.into());
         let tls = TlsAcceptor::from(Arc::new(tls.unwrap()));
-        let served = Arc::new(Mutex::new(IssuerState::default()));
-        let routes = routes(&url, served.clone());
+        let issuer_state = Arc::new(Mutex::new(IssuerState::default()));
+        let routes = routes(&url, issuer_state.clone());
         tokio::spawn(async move {
             while let Ok((stream, _)) = socket.accept().await {
                 if let Ok(stream) = tls.accept(stream).await {
@@ -67,7 +67,7 @@ impl Rig {
         });
         let rig = Self {
             issuer,
-            served,
+            served: issuer_state,
             _dir: dir,
         };
         rig.publish(keys);
@@ -96,12 +96,15 @@ impl Rig {
     }
 }
 
-fn routes(url: &str, served: Arc<Mutex<IssuerState>>) -> Router {
+fn routes(url: &str, issuer_state: Arc<Mutex<IssuerState>>) -> Router {
     let discovery = json!({ "issuer": url, "jwks_uri": format!("{url}/keys") }).to_string();
     let keys = move || {
-        let mut served = served.lock().unwrap();
-        served.fetches += 1;
-        let set = served.keys.as_ref().map(|keys| json!({ "keys": keys }).to_string());
+        let mut issuer_state = issuer_state.lock().unwrap();
+        issuer_state.fetches += 1;
+        let set = issuer_state
+            .keys
+            .as_ref()
+            .map(|keys| json!({ "keys": keys }).to_string());
         std::future::ready(set.ok_or(StatusCode::BAD_GATEWAY))
     };
     let routes = Router::new().route("/.well-known/openid-configuration", get(discovery));
@@ -155,7 +158,7 @@ async fn the_cluster_file_can_demand_a_verified_address_and_a_scope() {
     let mut rig = Rig::new(&[&signer]).await;
     rig.issuer.config.require_verified_email = Some(true);
     rig.issuer.config.scope = Some("mail".to_owned());
-    for (more, is_valid) in [
+    for (extra_claims, is_valid) in [
         (json!({ "scope": "openid mail", "email_verified": true }), true),
         (json!({ "scp": ["mail"], "xms_edov": "1" }), true),
         (json!({ "scope": "mail" }), false),
@@ -170,7 +173,7 @@ async fn the_cluster_file_can_demand_a_verified_address_and_a_scope() {
         claims
             .as_object_mut()
             .unwrap()
-            .extend(more.as_object().unwrap().clone());
+            .extend(extra_claims.as_object().unwrap().clone());
         let outcome = rig.issuer.validate_token(&secret(&signer.sign(&claims))).await;
         assert!(
             if is_valid {
@@ -178,7 +181,7 @@ async fn the_cluster_file_can_demand_a_verified_address_and_a_scope() {
             } else {
                 is_invalid(&outcome)
             },
-            "{more}: {outcome:?}"
+            "{extra_claims}: {outcome:?}"
         );
     }
 }

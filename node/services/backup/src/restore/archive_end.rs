@@ -3,13 +3,13 @@
 
 use cluster_directory::BackupState;
 use mail_model::{GroupId, LogPosition};
-use mailstore::limits::READ_WITHIN;
+use mailstore::limits::READ_TIMEOUT;
 use node_base::clock::now_ms;
 use node_base::replicator::NodeReplicator;
 use replication::GroupClient;
 
 use super::job::format_exact_time;
-use crate::limits::BACKUP_LOG_LATE;
+use crate::limits::BACKUP_LOG_LAG_MAX;
 
 /// The archive that the cluster writes to, with its state in the directory when the job was submitted.
 pub struct LiveArchive {
@@ -27,17 +27,17 @@ impl LiveArchive {
             return false;
         }
         // Without a majority the restore fails later, and says why.
-        let latest = self.replicator.read_index(group, READ_WITHIN).await;
+        let latest = self.replicator.read_index(group, READ_TIMEOUT).await;
         if !latest.is_ok_and(|latest| latest.0 > state.entry.index.0) {
             return false;
         }
-        for tap in self.replicator.backup_readers(group) {
-            if let Ok(Some(next)) = tap.entries_after(state, 1).await {
+        for reader in self.replicator.backup_readers(group) {
+            if let Ok(Some(next)) = reader.entries_after(state, 1).await {
                 return next.first_ms <= moment_ms;
             }
         }
         // No local replica knows the time of the next change. An old change would be archived by now.
-        let wait_ms = 1_000 * (self.interval_s() + BACKUP_LOG_LATE.as_secs());
+        let wait_ms = 1_000 * (self.interval_s() + BACKUP_LOG_LAG_MAX.as_secs());
         now_ms() < moment_ms.saturating_add(wait_ms)
     }
 

@@ -8,7 +8,7 @@ use futures::future::join_all;
 use mail_model::GroupId;
 use membership::context::NodeContext;
 use membership::node_calls::NodeCalls;
-use membership::shelves::bytes_before_drops;
+use membership::shelves::bytes_before_early_purge;
 use replication::{FreeSpaceClass, ReplicaPlace};
 use tokio::time::timeout;
 
@@ -54,10 +54,10 @@ impl ClusterGauge {
         let (row, full_percent) = (row.ok()?, self.local.config.limits.shelf_full_percent);
         // Some file systems report no sizes.
         let total = row.total_bytes.filter(|total| *total > 0)?;
-        let room_bytes = bytes_before_drops(row.free_bytes?, total, full_percent);
+        let available_bytes = bytes_before_early_purge(row.free_bytes?, total, full_percent);
         Some(SpaceReading {
             shelf,
-            headroom_bytes: room_bytes,
+            headroom_bytes: available_bytes,
         })
     }
 

@@ -21,7 +21,7 @@ use super::JobProgress;
 use super::archive_end::{LiveArchive, describe_end};
 use super::gauge::ClusterGauge;
 use super::space::SpaceGuard;
-use crate::limits::LACKING_NAMED_MAX;
+use crate::limits::MISSING_BODIES_LISTED_MAX;
 use crate::scratch::ScratchDisks;
 use crate::{Past, PastError};
 
@@ -34,7 +34,7 @@ pub struct Job {
     /// Reads and decrypts the archive to restore from.
     pub reader: Reader,
     /// The restore request as it was submitted.
-    pub order: RestoreSpec,
+    pub spec: RestoreSpec,
     /// The validated addresses of the accounts that the request names. `None` selects all accounts.
     pub accounts: Option<Vec<Address>>,
     /// The address of the account that receives the mail. `None` restores each account to itself.
@@ -70,9 +70,12 @@ impl Job {
         mut space: SpaceGuard<ClusterGauge>,
         job_progress: &JobProgress,
     ) -> anyhow::Result<()> {
-        let names = self.open(GroupId::SYSTEM, disks, job_progress).await?;
+        let system_group = self.open(GroupId::SYSTEM, disks, job_progress).await?;
         let mut groups = BTreeMap::<GroupId, BTreeMap<AccountId, Source>>::new();
-        for source in self.sources(Directory::new(names.past), names.state.time_ms).await? {
+        for source in self
+            .sources(Directory::new(system_group.past), system_group.state.time_ms)
+            .await?
+        {
             groups.entry(source.group).or_default().insert(source.id, source);
         }
         for (group, sources) in groups {
@@ -92,19 +95,19 @@ impl Job {
                     }
                     Err(error) => Some(error.to_string()),
                 };
-                job_progress.finished(row);
+                job_progress.push_finished_account(row);
             }
         }
         Ok(())
     }
 
     fn moment_ms(&self) -> u64 {
-        self.order.at_ms.unwrap_or(u64::MAX)
+        self.spec.at_ms.unwrap_or(u64::MAX)
     }
 
     /// Whether the request names a point in time and accepts no earlier state.
     fn is_exact(&self) -> bool {
-        self.order.at_ms.is_some() && !self.order.accept_gap
+        self.spec.at_ms.is_some() && !self.spec.accept_gap
     }
 
     async fn open(
@@ -114,11 +117,11 @@ impl Job {
         job_progress: &JobProgress,
     ) -> anyhow::Result<OpenedGroup> {
         job_progress.set_activity(format!("reading group {group} from the backup"));
-        let progress = |done, all| {
+        let on_progress = |done, all| {
             job_progress.set_activity(format!("reading group {group} from the backup: step {done} of {all}"))
         };
         let moment_ms = self.moment_ms();
-        let past = disks.open(&self.reader, (group, moment_ms), progress).await;
+        let past = disks.open(&self.reader, (group, moment_ms), on_progress).await;
         let past = past.map_err(|error| match error.downcast_ref() {
             Some(PastError::Archive(ArchiveError::TooEarly {
                 oldest_ms: Some(oldest_ms),
@@ -129,9 +132,9 @@ impl Job {
         let history = self.reader.archive().history(group).await?;
         let recorded = history.latest().filter(|latest| history.is_stalled_after(*latest));
         let end = self.stalled.get(&group).copied().or(recorded);
-        let end = end.filter(|end| self.order.at_ms.is_some_and(|at_ms| end.time_ms < at_ms));
+        let end = end.filter(|end| self.spec.at_ms.is_some_and(|at_ms| end.time_ms < at_ms));
         if let Some(gap) = past.gap().or(end.map(|after| Gap { after, until_ms: None })) {
-            ensure!(self.order.accept_gap, describe_gap(group, gap));
+            ensure!(self.spec.accept_gap, describe_gap(group, gap));
         }
         let state = past.state().position();
         let is_behind = match &self.live {
@@ -155,7 +158,7 @@ impl Job {
             if self.is_exact() && self.live.is_some() {
                 let current = all_accounts(&self.directory).await?;
                 ensure!(
-                    !current.iter().any(|one| is_too_new(one.created_ms)),
+                    !current.iter().any(|account| is_too_new(account.created_ms)),
                     self.describe_end(state_ms)
                 );
             }
@@ -163,27 +166,27 @@ impl Job {
         };
         let mut sources = Vec::new();
         for address in addresses {
-            let found = match find(&past_directory, address).await? {
+            let found = match find_account(&past_directory, address).await? {
                 Some(found) => Some(found),
                 // The account may have been given the address after the requested time.
-                None => match find(&self.directory, address).await? {
+                None => match find_account(&self.directory, address).await? {
                     Some((_, current)) if is_too_new(current.created_ms) => {
                         bail!("found no account {address}: {}", self.describe_end(state_ms))
                     }
                     Some((id, current)) => find_same_account(&past_directory, id, current.created_ms)
                         .await?
-                        .map(|was| (id, was)),
+                        .map(|past_account| (id, past_account)),
                     None => None,
                 },
             };
-            let (id, was) = found.with_context(|| {
+            let (id, past_account) = found.with_context(|| {
                 format!("no account had the address {address} at that time; for a removed one, give an earlier --at")
             })?;
             sources.push(Source {
                 address: address.clone(),
                 id,
-                group: was.group,
-                created_ms: was.created_ms,
+                group: past_account.group,
+                created_ms: past_account.created_ms,
             });
         }
         Ok(sources)
@@ -193,10 +196,10 @@ impl Job {
     async fn target(&self, source: &Source) -> anyhow::Result<(Account, Option<String>)> {
         let directory = &self.directory;
         let (id, account) = match (&self.to, find_same_account(directory, source.id, source.created_ms).await?) {
-            (Some(to), _) => (find(directory, to).await?).with_context(|| format!("no account has the address {to}"))?,
+            (Some(to), _) => (find_account(directory, to).await?).with_context(|| format!("no account has the address {to}"))?,
             (None, Some(account)) => (source.id, account),
-            (None, None) => (find(directory, &source.address).await?)
-                .filter(|(_, today)| self.accounts.is_some() && today.primary() == Some(&source.address))
+            (None, None) => (find_account(directory, &source.address).await?)
+                .filter(|(_, current)| self.accounts.is_some() && current.primary() == Some(&source.address))
                 .context(
                     "the account is gone: make it again with holdfast account add and name it with --account, or give its \
                      mail to another one with --to",
@@ -204,7 +207,7 @@ impl Job {
         };
         let (store, group) = (&self.store, account.group);
         ensure!(
-            store.has_restore(group),
+            store.supports_restore(group),
             "group {group} has not taken up level {} yet",
             Level::BACKUP
         );
@@ -212,16 +215,16 @@ impl Job {
     }
 
     fn mode(&self, state_ms: u64) -> RestoreMode {
-        let order = &self.order;
-        match order.in_place {
+        let spec = &self.spec;
+        match spec.in_place {
             true => RestoreMode::InPlace {
-                with_copies: order.copies,
+                with_copies: spec.copies,
             },
             // Some mail clients store folders as files, whose names cannot contain a colon.
             false => RestoreMode::Beside {
-                top: format_time(order.at_ms.unwrap_or(state_ms), "Restored %Y-%m-%d %H.%M.%S"),
-                lifetime_ms: u64::from(order.keep_days) * 86_400_000,
-                is_visible: order.show,
+                top: format_time(spec.at_ms.unwrap_or(state_ms), "Restored %Y-%m-%d %H.%M.%S"),
+                lifetime_ms: u64::from(spec.keep_days) * 86_400_000,
+                is_visible: spec.show,
             },
         }
     }
@@ -242,23 +245,26 @@ impl Job {
         let size = account.bytes_to_restore(past, &selection).await?;
         let estimate = space.estimate(account.group(), size).await;
         row.needed_bytes = Some(estimate.needed_bytes);
-        row.room_bytes = estimate.tightest.as_ref().map(|(_, left)| *left);
+        row.room_bytes = estimate.tightest.as_ref().map(|(_, remaining_bytes)| *remaining_bytes);
         estimate.check().map_err(anyhow::Error::msg)?;
-        describe(&selection, self.order.dry_run, row);
-        if self.order.dry_run {
+        fill_report_row(&selection, self.spec.dry_run, row);
+        if self.spec.dry_run {
             space.subtract(size);
             return Ok(());
         }
         let (all, mut done, mut missing) = (selection.amount().messages, 0, Vec::new());
         let progress = |step: RestoreProgress| {
             let folder = &mut row.folders[step.folder];
-            folder.messages += step.done.messages;
-            folder.bytes += step.done.bytes;
+            folder.messages += step.restored.messages;
+            folder.bytes += step.restored.bytes;
             row.has_changed = true;
             row.lacking += step.missing_bodies.len() as u64;
-            let named = step.missing_bodies.into_iter().take(LACKING_NAMED_MAX - missing.len());
-            missing.extend(named.map(|message| (folder.name.clone(), message.summary)));
-            done += step.done.messages;
+            let listed = step
+                .missing_bodies
+                .into_iter()
+                .take(MISSING_BODIES_LISTED_MAX - missing.len());
+            missing.extend(listed.map(|message| (folder.name.clone(), message.summary)));
+            done += step.restored.messages;
             job_progress.set_activity(format!("{}: {done} of {all} messages", source.address));
         };
         let outcome = account.restore(past, &selection, space, progress).await;
@@ -277,7 +283,7 @@ impl Job {
             job_progress.set_activity(format!("{}: metadata", source.address));
             row.has_changed = true;
             let entries = account.restore_metadata(past, &selection).await?;
-            (row.metadata_entries, row.metadata_left_out) = (entries.done, entries.skipped);
+            (row.metadata_entries, row.metadata_left_out) = (entries.restored, entries.skipped);
         }
         Ok(())
     }
@@ -316,7 +322,7 @@ impl Job {
 
     /// Restored mailboxes do not count against the quota, so only an in-place restore can exceed it.
     async fn check_quota(&self, account: &Account, selection: &RestoreSelection) -> anyhow::Result<()> {
-        if !self.order.in_place || self.order.over_quota {
+        if !self.spec.in_place || self.spec.over_quota {
             return Ok(());
         }
         let quota = account.quota(Freshness::Seen).await?;
@@ -334,16 +340,16 @@ impl Job {
     }
 }
 
-fn describe(selection: &RestoreSelection, as_done: bool, row: &mut RestoredAccount) {
+fn fill_report_row(selection: &RestoreSelection, is_dry_run: bool, row: &mut RestoredAccount) {
     let folders = selection.folders.iter().map(|folder| RestoredFolder {
         name: folder.name.clone(),
-        into: folder.into.to_string(),
-        messages: if as_done { folder.missing.messages } else { 0 },
-        bytes: if as_done { folder.missing.bytes } else { 0 },
+        into: folder.target.to_string(),
+        messages: if is_dry_run { folder.missing.messages } else { 0 },
+        bytes: if is_dry_run { folder.missing.bytes } else { 0 },
         present: folder.present,
     });
     row.folders = folders.collect();
-    row.metadata_entries = if as_done { selection.entries } else { 0 };
+    row.metadata_entries = if is_dry_run { selection.entries } else { 0 };
     let moved = selection.moved.iter().map(|(folder, messages)| RemainingCopiesRow {
         folder: folder.clone(),
         messages: *messages,
@@ -360,11 +366,11 @@ async fn all_accounts(directory: &Directory) -> anyhow::Result<Vec<Source>> {
             created_ms: summary.created_ms,
         })
     };
-    let all = crate::past::finished_accounts(directory).await?;
-    Ok(all.into_iter().filter_map(source).collect())
+    let accounts = crate::past::finished_accounts(directory).await?;
+    Ok(accounts.into_iter().filter_map(source).collect())
 }
 
-async fn find(
+async fn find_account(
     directory: &Directory,
     address: &Address,
 ) -> anyhow::Result<Option<(AccountId, cluster_directory::Account)>> {
@@ -421,7 +427,7 @@ mod tests {
         let (entry, time_ms) = (EntryId { term, leader, index }, 1_000);
         let (after, until_ms) = (LogPosition { entry, time_ms }, Some(61_250));
         let text = describe_gap(GroupId(2), Gap { after, until_ms });
-        let moments = "--at 1970-01-01T00:00:01.000Z and --at 1970-01-01T00:01:01.250Z;";
-        assert!(text.contains(moments), "{text}");
+        let restore_points = "--at 1970-01-01T00:00:01.000Z and --at 1970-01-01T00:01:01.250Z;";
+        assert!(text.contains(restore_points), "{text}");
     }
 }

@@ -24,7 +24,7 @@ pub use self::archive_end::LiveArchive;
 use self::gauge::ClusterGauge;
 pub use self::job::Job;
 use self::space::SpaceGuard;
-use super::limits::{RESTORE_JOBS_MAX, RESTORE_UNASKED_FOR, RESTORED_FOLDERS_PER_REPLY};
+use super::limits::{RESTORE_JOBS_MAX, RESTORE_POLL_TIMEOUT, RESTORED_FOLDERS_PER_REPLY};
 use super::scratch::ScratchDisks;
 
 /// The jobs of this node.
@@ -70,23 +70,23 @@ impl Restores {
             return None;
         }
         jobs.insert(number, progress.clone());
-        let (restores, working) = (self.clone(), progress.clone());
-        let work = tokio::spawn(async move {
+        let (restores, job_progress) = (self.clone(), progress.clone());
+        let task = tokio::spawn(async move {
             let _permit = restores.run_permit.acquire().await;
             let space = SpaceGuard::new(restores.gauge.clone());
-            Box::pin(job.run(&restores.disks, space, &working)).await
+            Box::pin(job.run(&restores.disks, space, &job_progress)).await
         });
-        let (restores, abort) = (self.clone(), work.abort_handle());
+        let (restores, abort) = (self.clone(), task.abort_handle());
         tokio::spawn(async move {
-            let follow = async {
-                let outcome = work.await.unwrap_or_else(|error| Err(error.into()));
+            let record_outcome = async {
+                let outcome = task.await.unwrap_or_else(|error| Err(error.into()));
                 progress.lock().outcome = Some(outcome.map_err(|error| error.to_string()));
             };
             let abort_when_unpolled = async {
                 progress.wait_unpolled().await;
                 abort.abort();
             };
-            tokio::join!(follow, abort_when_unpolled);
+            tokio::join!(record_outcome, abort_when_unpolled);
             restores.jobs().remove(&number);
         });
         Some(number)
@@ -114,25 +114,25 @@ impl JobProgress {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn set_activity(&self, doing: String) {
-        self.lock().activity = doing;
+    fn set_activity(&self, activity: String) {
+        self.lock().activity = activity;
     }
 
-    fn finished(&self, account: RestoredAccount) {
+    fn push_finished_account(&self, account: RestoredAccount) {
         self.lock().accounts.push_back(account);
     }
 
-    fn report(&self, known: usize) -> RestoreReport {
+    fn report(&self, received_count: usize) -> RestoreReport {
         let mut state = self.lock();
         state.last_polled = Instant::now();
-        while state.acknowledged < known && state.accounts.pop_front().is_some() {
+        while state.acknowledged < received_count && state.accounts.pop_front().is_some() {
             state.acknowledged += 1;
         }
         let mut folders = 0;
         let fits = |account: &&RestoredAccount| {
-            let before = folders;
+            let previous_folders = folders;
             folders += 1 + account.folders.len();
-            before < RESTORED_FOLDERS_PER_REPLY
+            previous_folders < RESTORED_FOLDERS_PER_REPLY
         };
         let accounts: Vec<_> = state.accounts.iter().take_while(fits).cloned().collect();
         RestoreReport {
@@ -146,11 +146,11 @@ impl JobProgress {
     /// Completes when nobody has polled for a while.
     async fn wait_unpolled(&self) {
         loop {
-            let end = self.lock().last_polled + RESTORE_UNASKED_FOR;
-            if Instant::now() >= end {
+            let deadline = self.lock().last_polled + RESTORE_POLL_TIMEOUT;
+            if Instant::now() >= deadline {
                 return;
             }
-            sleep_until(end).await;
+            sleep_until(deadline).await;
         }
     }
 }
@@ -161,19 +161,22 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn lost_report_is_resent_and_each_poll_keeps_the_job_alive() {
-        let (board, began) = (JobProgress::new(), Instant::now());
-        (0..=RESTORED_FOLDERS_PER_REPLY).for_each(|_| board.finished(RestoredAccount::default()));
-        board.lock().outcome = Some(Ok(()));
-        let told = |known| {
-            let report = board.report(known);
+        let (progress, began) = (JobProgress::new(), Instant::now());
+        (0..=RESTORED_FOLDERS_PER_REPLY).for_each(|_| progress.push_finished_account(RestoredAccount::default()));
+        progress.lock().outcome = Some(Ok(()));
+        let poll_report = |known| {
+            let report = progress.report(known);
             (report.accounts.len(), report.is_over)
         };
-        assert_eq!([told(0), told(0)], [(RESTORED_FOLDERS_PER_REPLY, false); 2]);
-        let ask_later = async {
-            tokio::time::sleep(RESTORE_UNASKED_FOR / 2).await;
-            assert_eq!(told(RESTORED_FOLDERS_PER_REPLY), (1, true));
+        assert_eq!(
+            [poll_report(0), poll_report(0)],
+            [(RESTORED_FOLDERS_PER_REPLY, false); 2]
+        );
+        let poll_later = async {
+            tokio::time::sleep(RESTORE_POLL_TIMEOUT / 2).await;
+            assert_eq!(poll_report(RESTORED_FOLDERS_PER_REPLY), (1, true));
         };
-        tokio::join!(board.wait_unpolled(), ask_later);
-        assert_eq!(began.elapsed(), RESTORE_UNASKED_FOR * 3 / 2);
+        tokio::join!(progress.wait_unpolled(), poll_later);
+        assert_eq!(began.elapsed(), RESTORE_POLL_TIMEOUT * 3 / 2);
     }
 }

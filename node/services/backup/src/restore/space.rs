@@ -49,33 +49,37 @@ pub(super) struct SpaceGuard<G> {
 /// The budget of one shelf, in bytes.
 #[derive(Clone, Copy)]
 struct Budget {
-    left: u64,
+    remaining_bytes: u64,
     /// How much write-ahead log space the job has already been charged for.
-    logged: u64,
+    wal_bytes: u64,
 }
 
 impl Budget {
     const UNUSED: Self = Self {
-        left: u64::MAX,
-        logged: 0,
+        remaining_bytes: u64::MAX,
+        wal_bytes: 0,
     };
 
     fn cost(self, bytes: u64) -> u64 {
-        bytes.saturating_add(bytes.min(WAL_BYTES_MAX - self.logged))
+        bytes.saturating_add(bytes.min(WAL_BYTES_MAX - self.wal_bytes))
     }
 }
 
 impl Estimate {
     /// The error says which shelf is too full, and what to do.
     pub(super) fn check(&self) -> Result<(), String> {
-        let Some((shelf, left)) = self.tightest.as_ref().filter(|(_, left)| *left < self.needed_bytes) else {
+        let Some((shelf, remaining_bytes)) = self
+            .tightest
+            .as_ref()
+            .filter(|(_, remaining_bytes)| *remaining_bytes < self.needed_bytes)
+        else {
             return Ok(());
         };
         Err(format!(
             "this mail needs up to {} on shelf {shelf}, which has room for {} before the deleted mail of other accounts is \
              dropped early. Select less, free space there, or add a shelf with holdfast shelf add",
             shown(self.needed_bytes),
-            shown(*left)
+            shown(*remaining_bytes)
         ))
     }
 }
@@ -92,13 +96,17 @@ impl<G: SpaceGauge> SpaceGuard<G> {
 
     /// Estimates the space needed for `bytes` more in a group. If they seem not to fit, first waits for an exact measurement.
     pub(super) async fn estimate(&mut self, group: GroupId, bytes: u64) -> Estimate {
-        let is_fresh = |(of, at, _): &(GroupId, Instant, _)| *of == group && at.elapsed() < RESTORE_SPACE_INTERVAL;
+        let is_fresh = |(measured_group, measured_at, _): &(GroupId, Instant, _)| {
+            *measured_group == group && measured_at.elapsed() < RESTORE_SPACE_INTERVAL
+        };
         if !self.latest.as_ref().is_some_and(is_fresh) {
             self.measure(group).await;
         }
         if self.tightest(bytes).check().is_err() && std::mem::take(&mut self.has_written) {
             sleep(RESTORE_SPACE_DELAY).await;
-            self.shelves.values_mut().for_each(|budget| budget.left = u64::MAX);
+            self.shelves
+                .values_mut()
+                .for_each(|budget| budget.remaining_bytes = u64::MAX);
             self.measure(group).await;
         }
         self.tightest(bytes)
@@ -110,8 +118,8 @@ impl<G: SpaceGauge> SpaceGuard<G> {
         for shelf in self.latest.iter().flat_map(|(.., shelves)| shelves) {
             if let Some(budget) = self.shelves.get_mut(shelf) {
                 let cost = budget.cost(bytes);
-                budget.left = budget.left.saturating_sub(cost);
-                budget.logged += cost - bytes;
+                budget.remaining_bytes = budget.remaining_bytes.saturating_sub(cost);
+                budget.wal_bytes += cost - bytes;
             }
         }
     }
@@ -121,7 +129,9 @@ impl<G: SpaceGauge> SpaceGuard<G> {
         for reading in &readings {
             let budget = self.shelves.entry(reading.shelf.clone()).or_insert(Budget::UNUSED);
             // Data that is only in the write-ahead log will be written once more.
-            budget.left = budget.left.min(reading.headroom_bytes.saturating_sub(budget.logged));
+            budget.remaining_bytes = budget
+                .remaining_bytes
+                .min(reading.headroom_bytes.saturating_sub(budget.wal_bytes));
         }
         let shelves = readings.into_iter().map(|reading| reading.shelf).collect();
         self.latest = Some((group, Instant::now(), shelves));
@@ -130,10 +140,11 @@ impl<G: SpaceGauge> SpaceGuard<G> {
     fn tightest(&self, bytes: u64) -> Estimate {
         let shelves = self.latest.iter().flat_map(|(.., shelves)| shelves);
         let budgets = shelves.filter_map(|shelf| self.shelves.get_key_value(shelf));
-        let tightest = budgets.min_by_key(|(_, budget)| i128::from(budget.left) - i128::from(budget.cost(bytes)));
+        let tightest =
+            budgets.min_by_key(|(_, budget)| i128::from(budget.remaining_bytes) - i128::from(budget.cost(bytes)));
         Estimate {
             needed_bytes: tightest.map_or(Budget::UNUSED, |(_, budget)| *budget).cost(bytes),
-            tightest: tightest.map(|(shelf, budget)| (shelf.clone(), budget.left)),
+            tightest: tightest.map(|(shelf, budget)| (shelf.clone(), budget.remaining_bytes)),
         }
     }
 }
@@ -159,9 +170,9 @@ mod tests {
     /// One shelf with ample space, and one with this many bytes.
     impl SpaceGauge for AtomicU64 {
         async fn read(&self, _: GroupId) -> Vec<SpaceReading> {
-            let reading = |(shelf, room_bytes): (&str, u64)| SpaceReading {
+            let reading = |(shelf, available_bytes): (&str, u64)| SpaceReading {
                 shelf: shelf.to_owned(),
-                headroom_bytes: room_bytes,
+                headroom_bytes: available_bytes,
             };
             [("n1/a", 1 << 50), ("n2/b", self.load(Ordering::Relaxed))]
                 .map(reading)
@@ -188,14 +199,14 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn restore_stops_at_the_threshold_although_the_measurement_lags() {
         let mut guard = SpaceGuard::new(AtomicU64::new(1_000));
-        let began = Instant::now();
+        let start = Instant::now();
         for _ in 0..5 {
             guard.reserve(GROUP, 100).await.unwrap();
         }
         // The measurement reflects the writes only now.
         guard.gauge.store(500, Ordering::Relaxed);
         assert!(guard.reserve(GROUP, 1).await.unwrap_err().starts_with("stopped: "));
-        assert_eq!(began.elapsed(), RESTORE_SPACE_DELAY);
+        assert_eq!(start.elapsed(), RESTORE_SPACE_DELAY);
         assert_eq!(guard.estimate(GROUP, 0).await.check(), Ok(()));
     }
 

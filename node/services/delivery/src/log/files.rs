@@ -12,7 +12,7 @@ use std::{fs, io};
 use jiff::civil::Date;
 use nix::sys::statvfs::statvfs;
 
-use super::limits::{DISK_PARTS, EXPIRED_EVERY, EXPIRED_FIRST_AFTER, FREE_BYTES_MIN, REFUSAL_PARTS};
+use super::limits::{DISK_SHARE_DIVISOR, EXPIRY_INTERVAL, FIRST_EXPIRY_DELAY, FREE_BYTES_MIN, REFUSAL_SHARE_DIVISOR};
 
 /// The suffix after the date in a file name.
 const SUFFIX: &str = ".jsonl";
@@ -37,7 +37,7 @@ impl Files {
             bytes: 0,
             bytes_max: u64::MAX,
             refusals: (Date::MIN, 0),
-            next_expiry: Instant::now() + EXPIRED_FIRST_AFTER,
+            next_expiry: Instant::now() + FIRST_EXPIRY_DELAY,
         };
         files.measure();
         files
@@ -65,9 +65,9 @@ impl Files {
     /// Reserves space for a line, removing older days if necessary. Returns false if there is none.
     pub(super) fn reserve(&mut self, day: Date, bytes: u64, is_refusal: bool) -> bool {
         if is_refusal {
-            let before = if self.refusals.0 == day { self.refusals.1 } else { 0 };
-            self.refusals = (day, before + bytes);
-            if before + bytes > self.bytes_max / REFUSAL_PARTS {
+            let used_bytes = if self.refusals.0 == day { self.refusals.1 } else { 0 };
+            self.refusals = (day, used_bytes + bytes);
+            if used_bytes + bytes > self.bytes_max / REFUSAL_SHARE_DIVISOR {
                 return false;
             }
         }
@@ -94,7 +94,7 @@ impl Files {
             && now >= self.next_expiry
         {
             self.remove(path);
-            self.next_expiry = now + EXPIRED_EVERY;
+            self.next_expiry = now + EXPIRY_INTERVAL;
         }
     }
 
@@ -117,7 +117,7 @@ impl Files {
 /// The number of bytes that the log may use on a file system. If other data fills the file system, the log stops growing, but
 /// does not shrink.
 fn size_limit(total: u64, free: u64, used: u64) -> u64 {
-    let share = total / DISK_PARTS;
+    let share = total / DISK_SHARE_DIVISOR;
     share.min(used + free.saturating_sub(FREE_BYTES_MIN.min(share)))
 }
 
@@ -166,14 +166,14 @@ mod tests {
     fn clock_jump_expires_only_one_file_per_day() {
         let dir = tempfile::tempdir().unwrap();
         let (mut files, start, wrong) = (five_days(dir.path()), Instant::now(), date(2038, 1, 1));
-        let later = start + EXPIRED_FIRST_AFTER;
+        let later = start + FIRST_EXPIRY_DELAY;
         files.maintain(wrong, start);
         files.maintain(date(2026, 3, 30), later);
         assert_eq!(remaining_days(dir.path()), [1, 2, 3, 4, 5]);
         files.maintain(date(2026, 3, 31), later);
         (0..5).for_each(|_| files.maintain(wrong, later));
         assert_eq!(remaining_days(dir.path()), [2, 3, 4, 5]);
-        files.maintain(wrong, later + EXPIRED_EVERY);
+        files.maintain(wrong, later + EXPIRY_INTERVAL);
         assert_eq!(remaining_days(dir.path()), [3, 4, 5]);
     }
 
@@ -181,7 +181,7 @@ mod tests {
     fn full_log_evicts_oldest_days_but_not_for_a_flood_of_refusals() {
         let dir = tempfile::tempdir().unwrap();
         let (mut files, today) = (five_days(dir.path()), date(2026, 3, 5));
-        files.bytes_max = 100 * REFUSAL_PARTS;
+        files.bytes_max = 100 * REFUSAL_SHARE_DIVISOR;
         assert_eq!((0..10_000).filter(|_| files.reserve(today, 10, true)).count(), 10);
         assert_eq!(remaining_days(dir.path()), [1, 2, 3, 4, 5]);
         assert!(files.reserve(today, 2_000, false));

@@ -37,9 +37,9 @@ impl Query {
     #[must_use]
     pub fn new(text: &str, limit: usize) -> Self {
         let text = text.trim();
-        let inside = text.strip_prefix('<').and_then(|text| text.strip_suffix('>'));
+        let unbracketed = text.strip_prefix('<').and_then(|text| text.strip_suffix('>'));
         Self {
-            text: inside.unwrap_or(text).to_owned(),
+            text: unbracketed.unwrap_or(text).to_owned(),
             account: None,
             limit: limit.min(RECORDS_FOUND_MAX),
         }
@@ -76,38 +76,38 @@ fn contains(text: &str, part: &str) -> bool {
 /// Searches the daily files in `dir`, starting with the newest line.
 pub(super) fn search(dir: &Path, query: &Query) -> io::Result<SearchResult> {
     let deadline = Instant::now() + SEARCH_TIME_MAX;
-    let mut found = SearchResult {
+    let mut result = SearchResult {
         records: Vec::new(),
         is_complete: true,
     };
     for (_, path) in days_in(dir)?.into_iter().rev() {
         let is_more_wanted =
-            match File::open(&path).and_then(|file| search_day(file, query, deadline, &mut found.records)) {
+            match File::open(&path).and_then(|file| search_day(file, query, deadline, &mut result.records)) {
                 Ok(is_more_wanted) => is_more_wanted,
                 Err(error) => {
                     tracing::warn!(path = %path.display(), %error, "failed to read a delivery log file");
-                    found.is_complete = false;
+                    result.is_complete = false;
                     true
                 }
             };
         if !is_more_wanted {
-            found.is_complete = false;
+            result.is_complete = false;
             break;
         }
     }
-    Ok(found)
+    Ok(result)
 }
 
 /// Adds the matching records of one day. Returns whether the search should continue with the previous day.
-fn search_day(file: File, query: &Query, deadline: Instant, found: &mut Vec<DeliveryRecord>) -> io::Result<bool> {
+fn search_day(file: File, query: &Query, deadline: Instant, records: &mut Vec<DeliveryRecord>) -> io::Result<bool> {
     let mut lines = LinesFromEnd::new(file)?;
     while let Some(line) = lines.next()? {
-        if found.len() >= query.limit || Instant::now() >= deadline {
+        if records.len() >= query.limit || Instant::now() >= deadline {
             return Ok(false);
         }
         // A line that does not parse was truncated by a crash.
         let record = serde_json::from_slice(&line).ok();
-        found.extend(record.filter(|record| query.matches(record)));
+        records.extend(record.filter(|record| query.matches(record)));
     }
     Ok(true)
 }
@@ -137,8 +137,8 @@ impl LinesFromEnd {
     /// The line before the last one returned, without its line feed; `None` at the beginning.
     fn next(&mut self) -> io::Result<Option<Vec<u8>>> {
         loop {
-            let feed = self.block.iter().rposition(|byte| *byte == b'\n');
-            let line = match feed {
+            let newline = self.block.iter().rposition(|byte| *byte == b'\n');
+            let line = match newline {
                 Some(at) => {
                     let line = self.block.split_off(at + 1);
                     self.block.truncate(at);
@@ -151,7 +151,7 @@ impl LinesFromEnd {
                         self.is_skipping = true;
                         self.block.clear();
                     }
-                    self.read_before()?;
+                    self.read_previous_block()?;
                     continue;
                 }
             };
@@ -162,7 +162,7 @@ impl LinesFromEnd {
     }
 
     /// Puts the bytes before `block` in front of it.
-    fn read_before(&mut self) -> io::Result<()> {
+    fn read_previous_block(&mut self) -> io::Result<()> {
         let start = self.position.saturating_sub(READ_BYTES as u64);
         let mut block = Vec::with_capacity(READ_BYTES + self.block.len());
         self.file.seek(SeekFrom::Start(start))?;
@@ -181,9 +181,9 @@ impl LinesFromEnd {
 #[cfg(test)]
 pub(super) fn lines_from_end(path: &Path) -> io::Result<Vec<String>> {
     let mut lines = LinesFromEnd::new(File::open(path)?)?;
-    let mut all = Vec::new();
+    let mut result = Vec::new();
     while let Some(line) = lines.next()? {
-        all.push(String::from_utf8(line).map_err(io::Error::other)?);
+        result.push(String::from_utf8(line).map_err(io::Error::other)?);
     }
-    Ok(all)
+    Ok(result)
 }

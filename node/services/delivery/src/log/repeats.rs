@@ -30,8 +30,8 @@ impl Repeats {
     pub(super) fn filter(&mut self, record: DeliveryRecord) -> Option<Line> {
         if let Some(key) = key(&record) {
             if let Some(last) = self.0.get_mut(&key) {
-                let before = last.as_ref().map(|line| line.repeats.map_or(0, NonZeroU64::get));
-                let repeats = before.and_then(|before| NonZeroU64::new(before + 1));
+                let previous_repeats = last.as_ref().map(|line| line.repeats.map_or(0, NonZeroU64::get));
+                let repeats = previous_repeats.and_then(|previous_repeats| NonZeroU64::new(previous_repeats + 1));
                 *last = Some(Line { record, repeats });
                 return None;
             }

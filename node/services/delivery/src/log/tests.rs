@@ -136,17 +136,17 @@ async fn only_the_owner_may_read_the_log() {
     log.record(record(1, "a@demo.test"));
     log.flush().await;
     let mode = |path: &Path| fs::metadata(path).unwrap().permissions().mode() & 0o777;
-    let below = dir.path().join(DIR);
-    assert_eq!(mode(&below), 0o700);
-    assert_eq!(mode(&below.join("2026-11-24.jsonl")), 0o600);
+    let log_dir = dir.path().join(DIR);
+    assert_eq!(mode(&log_dir), 0o700);
+    assert_eq!(mode(&log_dir.join("2026-11-24.jsonl")), 0o600);
 }
 
 #[tokio::test]
 async fn only_expired_day_files_are_removed() {
     let dir = tempfile::tempdir().unwrap();
-    let below = dir.path().join(DIR);
-    fs::create_dir(&below).unwrap();
-    let name = |name: &str| below.join(name);
+    let log_dir = dir.path().join(DIR);
+    fs::create_dir(&log_dir).unwrap();
+    let name = |name: &str| log_dir.join(name);
     for file in ["2000-01-01.jsonl", "2000-01-01.jsonl.gz", "2000-1-1.jsonl", "notes"] {
         fs::write(name(file), "").unwrap();
     }
@@ -158,13 +158,13 @@ async fn only_expired_day_files_are_removed() {
         });
     }
     log.flush().await;
-    let mut left: Vec<_> = fs::read_dir(&below)
+    let mut remaining_files: Vec<_> = fs::read_dir(&log_dir)
         .unwrap()
         .map(|entry| entry.unwrap().file_name())
         .collect();
-    left.sort_unstable();
+    remaining_files.sort_unstable();
     assert_eq!(
-        left,
+        remaining_files,
         [
             "2000-01-01.jsonl.gz",
             "2000-1-1.jsonl",
@@ -211,30 +211,30 @@ async fn oversized_line_is_skipped() {
 async fn client_controlled_fields_are_truncated() {
     let dir = tempfile::tempdir().unwrap();
     let log = open(&dir);
-    let endless = "\u{1}\u{e4}".repeat(LINE_BYTES_MAX);
+    let oversized = "\u{1}\u{e4}".repeat(LINE_BYTES_MAX);
     log.record(DeliveryRecord {
-        helo: Some(endless.clone()),
-        message_id: Some(endless.clone()),
-        ..record(1, &endless)
+        helo: Some(oversized.clone()),
+        message_id: Some(oversized.clone()),
+        ..record(1, &oversized)
     });
     let found = log.search(Query::new("id-1", 1)).await.unwrap();
     let recipient = &found.records[0].recipient;
-    assert!(recipient.len() <= NAME_BYTES_MAX && endless.starts_with(recipient.as_str()));
+    assert!(recipient.len() <= NAME_BYTES_MAX && oversized.starts_with(recipient.as_str()));
 }
 
 #[test]
 fn full_queue_drops_records_without_blocking() {
-    let (orders, taken) = mpsc::sync_channel(1);
+    let (commands, receiver) = mpsc::sync_channel(1);
     let inner = Arc::new(Inner {
         dir: PathBuf::new(),
-        commands: orders,
+        commands,
     });
     let log = DeliveryLog { inner };
     for number in 0..RECORDS_QUEUED_MAX as u64 {
         log.record(record(number, "a@demo.test"));
     }
-    let kept: Vec<_> = taken.try_iter().collect();
-    assert!(matches!(kept.as_slice(), [WriterCommand::Write(first)] if first.id == "id-0"));
+    let queued: Vec<_> = receiver.try_iter().collect();
+    assert!(matches!(queued.as_slice(), [WriterCommand::Write(first)] if first.id == "id-0"));
 }
 
 #[tokio::test]

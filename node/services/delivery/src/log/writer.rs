@@ -17,7 +17,7 @@ use jiff::tz::TimeZone;
 use node_base::clock::now_ms;
 
 use super::files::Files;
-use super::limits::{GATHER, RECORDS_PER_WRITE, TENDED_EVERY};
+use super::limits::{BATCH_DELAY, MAINTENANCE_INTERVAL, RECORDS_PER_WRITE};
 use super::record::DeliveryRecord;
 use super::repeats::{Line, Repeats};
 
@@ -34,7 +34,7 @@ pub(super) struct Writer {
     files: Files,
     repeats: Repeats,
     /// The file of the day that was last written.
-    open: Option<(Date, File)>,
+    current_file: Option<(Date, File)>,
     is_failing: bool,
 }
 
@@ -44,7 +44,7 @@ impl Writer {
         Ok(Self {
             files: Files::open(dir, days),
             repeats: Repeats::default(),
-            open: None,
+            current_file: None,
             is_failing: false,
         })
     }
@@ -55,12 +55,12 @@ impl Writer {
         let mut flushes = Vec::new();
         let mut last_maintenance = Instant::now();
         loop {
-            if last_maintenance.elapsed() >= TENDED_EVERY {
+            if last_maintenance.elapsed() >= MAINTENANCE_INTERVAL {
                 last_maintenance = Instant::now();
                 self.write_repeats();
                 self.files.maintain(day_at(now_ms()), last_maintenance);
             }
-            let first = match commands.recv_timeout(TENDED_EVERY) {
+            let first = match commands.recv_timeout(MAINTENANCE_INTERVAL) {
                 Ok(first) => first,
                 Err(RecvTimeoutError::Timeout) => continue,
                 Err(RecvTimeoutError::Disconnected) => return self.write_repeats(),
@@ -87,7 +87,7 @@ impl Writer {
                 let _ = done.send(());
             }
             if batch_len < RECORDS_PER_WRITE && !is_flush_requested {
-                thread::sleep(GATHER);
+                thread::sleep(BATCH_DELAY);
             }
         }
     }
@@ -104,7 +104,7 @@ impl Writer {
             match self.write_day(day_of(&same_day[0]), same_day) {
                 Ok(()) => self.is_failing = false,
                 Err(error) => {
-                    self.open = None;
+                    self.current_file = None;
                     count_lost(same_day.len() as u64);
                     // Warn only once until a write succeeds, so that a full disk does not flood the node's log.
                     if !std::mem::replace(&mut self.is_failing, true) {
@@ -118,14 +118,14 @@ impl Writer {
     fn write_day(&mut self, day: Date, lines: &[Line]) -> io::Result<()> {
         let mut bytes = Vec::new();
         for line in lines {
-            let before = bytes.len();
+            let line_start = bytes.len();
             serde_json::to_writer(&mut bytes, line)?;
             bytes.push(b'\n');
             if !self
                 .files
-                .reserve(day, (bytes.len() - before) as u64, line.record.is_refusal())
+                .reserve(day, (bytes.len() - line_start) as u64, line.record.is_refusal())
             {
-                bytes.truncate(before);
+                bytes.truncate(line_start);
                 count_lost(1);
             }
         }
@@ -133,7 +133,7 @@ impl Writer {
     }
 
     fn file_of(&mut self, day: Date) -> io::Result<&mut File> {
-        let open = match self.open.take() {
+        let open = match self.current_file.take() {
             Some(open) if open.0 == day => open,
             _ => {
                 let file = open_day(&self.files.path(day))?;
@@ -141,7 +141,7 @@ impl Writer {
                 (day, file)
             }
         };
-        Ok(&mut self.open.insert(open).1)
+        Ok(&mut self.current_file.insert(open).1)
     }
 }
 

@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use cluster_directory::Read;
 use mail_model::GroupId;
 use mailstore::front::{BatchError, Freshness, GroupQueue, QueueBatch, QueuedDelivery, StoredDelivery};
-use mailstore::limits::{QUEUE_RETRY_MS_MAX, QUEUED_MS};
+use mailstore::limits::{QUEUE_LIFETIME_MS, QUEUE_RETRY_MS_MAX};
 use mailstore::record::QueuedRow;
 use mailstore::{Rejection, StoreError};
 
 use super::{QueueWorker, Settled, Undeliverable};
 
 /// Deliveries that leave the queue.
-pub(super) type Done<'q> = Vec<(&'q QueuedDelivery, Settled)>;
+pub(super) type SettledDeliveries<'q> = Vec<(&'q QueuedDelivery, Settled)>;
 /// Deliveries that stay queued, each with the current group of its account.
 type DeferredDeliveries<'q> = Vec<(&'q QueuedDelivery, GroupId)>;
 
@@ -30,8 +30,8 @@ pub(super) struct Attempts<'w, 'q> {
     worker: &'w QueueWorker,
     queue: &'w GroupQueue,
     trigger: AttemptTrigger,
-    unreachable: &'w mut BTreeSet<GroupId>,
-    done: Done<'q>,
+    unreachable_groups: &'w mut BTreeSet<GroupId>,
+    settled: SettledDeliveries<'q>,
     deferred: DeferredDeliveries<'q>,
 }
 
@@ -47,14 +47,14 @@ impl<'w, 'q> Attempts<'w, 'q> {
             worker,
             queue,
             trigger,
-            unreachable,
-            done: Vec::new(),
+            unreachable_groups: unreachable,
+            settled: Vec::new(),
             deferred: Vec::new(),
         }
     }
 
-    pub(super) fn finish(self) -> (Done<'q>, DeferredDeliveries<'q>) {
-        (self.done, self.deferred)
+    pub(super) fn finish(self) -> (SettledDeliveries<'q>, DeferredDeliveries<'q>) {
+        (self.settled, self.deferred)
     }
 
     /// Tries one batch.
@@ -82,12 +82,12 @@ impl<'w, 'q> Attempts<'w, 'q> {
             }
             Err(error) => {
                 tracing::debug!(source = %self.queue.group(), %target, %error, "failed to deliver queued mail, deferred");
-                let why = match batch.enforces_quota() {
+                let reason = match batch.enforces_quota() {
                     true => Undeliverable::Full,
                     false => Undeliverable::Expired,
                 };
                 for delivery in batch.deliveries {
-                    self.defer_or_give_up(delivery, target, why).await;
+                    self.defer_or_give_up(delivery, target, reason).await;
                 }
             }
         }
@@ -95,7 +95,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
 
     async fn deliver(&mut self, batch: &QueueBatch<'_>) -> Result<Vec<Result<StoredDelivery, StoreError>>, BatchError> {
         let target = batch.target();
-        if self.unreachable.contains(&target) {
+        if self.unreachable_groups.contains(&target) {
             let error = StoreError::Unavailable("the group was unreachable earlier in this round".to_owned());
             return Err(BatchError::Target(error));
         }
@@ -103,7 +103,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
         if let Err(BatchError::Target(error)) = &delivered
             && is_temporary(error)
         {
-            self.unreachable.insert(target);
+            self.unreachable_groups.insert(target);
         }
         delivered
     }
@@ -114,7 +114,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
             Err(error) => error,
         };
         let row = delivery.row();
-        let (group, why) = match error.rejection() {
+        let (group, reason) = match error.rejection() {
             // The group cannot tell whether the account was removed or moved, so ask the directory.
             Some(Rejection::NoSuchAccount) => match self.worker.directory.account(row.account, Read::Fresh).await {
                 Ok(Some(account)) => (account.group, Undeliverable::Expired),
@@ -127,12 +127,12 @@ impl<'w, 'q> Attempts<'w, 'q> {
                 (row.group, Undeliverable::Expired)
             }
         };
-        self.defer_or_give_up(delivery, group, why).await;
+        self.defer_or_give_up(delivery, group, reason).await;
     }
 
     /// Whether an account is known to be over quota.
     async fn is_full(&mut self, row: &QueuedRow) -> bool {
-        if self.unreachable.contains(&row.group) {
+        if self.unreachable_groups.contains(&row.group) {
             return false;
         }
         let account = self.worker.store.account(row.account, row.group);
@@ -143,29 +143,29 @@ impl<'w, 'q> Attempts<'w, 'q> {
         };
         let quota = account.quota(freshness).await;
         if let Err(StoreError::Unavailable(_)) = quota {
-            self.unreachable.insert(row.group);
+            self.unreachable_groups.insert(row.group);
         }
         quota.is_ok_and(|quota| !quota.fits(1))
     }
 
     /// Handles a failed attempt: defers the delivery to the account's current group, or gives up after the last attempt.
-    async fn defer_or_give_up(&mut self, delivery: &'q QueuedDelivery, group: GroupId, why: Undeliverable) {
+    async fn defer_or_give_up(&mut self, delivery: &'q QueuedDelivery, group: GroupId, reason: Undeliverable) {
         if is_last_attempt(delivery.row(), self.trigger) {
-            self.give_up(delivery, why).await;
+            self.give_up(delivery, reason).await;
         } else {
             self.deferred.push((delivery, group));
         }
     }
 
-    async fn give_up(&mut self, delivery: &'q QueuedDelivery, why: Undeliverable) {
-        self.complete(delivery, Settled::Undeliverable(why)).await;
+    async fn give_up(&mut self, delivery: &'q QueuedDelivery, reason: Undeliverable) {
+        self.complete(delivery, Settled::Undeliverable(reason)).await;
     }
 
     /// Sends the DSN and marks the delivery as settled. The delivery stays queued until its DSN is sent. Retrying a delivery that
     /// is already in its mailbox stores no duplicate.
     async fn complete(&mut self, delivery: &'q QueuedDelivery, outcome: Settled) {
         match Box::pin(self.worker.notify(self.queue, delivery, outcome)).await {
-            Ok(()) => self.done.push((delivery, outcome)),
+            Ok(()) => self.settled.push((delivery, outcome)),
             Err(reason) => {
                 let row = delivery.row();
                 tracing::warn!(recipient = row.recipient, %reason, "failed to queue the DSN, will retry");
@@ -181,8 +181,8 @@ fn is_last_attempt(row: &QueuedRow, trigger: AttemptTrigger) -> bool {
     let AttemptTrigger::Due { now_ms } = trigger else {
         return false;
     };
-    let is_on_schedule = now_ms.saturating_sub(row.next_ms) <= QUEUE_RETRY_MS_MAX;
-    is_on_schedule && row.queued_ms.saturating_add(QUEUED_MS) <= now_ms
+    let is_on_schedule = now_ms.saturating_sub(row.next_attempt_ms) <= QUEUE_RETRY_MS_MAX;
+    is_on_schedule && row.queued_ms.saturating_add(QUEUE_LIFETIME_MS) <= now_ms
 }
 
 /// Whether the error means that the group temporarily accepts nothing.

@@ -13,9 +13,9 @@ use mailstore::StoreError;
 use mailstore::front::{GroupQueue, QueueBatch, QueuedDelivery};
 use tokio::time::Instant;
 
-use super::attempt::{AttemptTrigger, Attempts, Done};
+use super::attempt::{AttemptTrigger, Attempts, SettledDeliveries};
 use super::{QueueWorker, Settled, Undeliverable};
-use crate::limits::QUEUE_CHANGED_WITHIN;
+use crate::limits::QUEUE_CHANGE_TIMEOUT;
 
 /// One pass over the queue of a group.
 struct Change<'w> {
@@ -24,10 +24,10 @@ struct Change<'w> {
     filter: &'w QueueFilter,
     deadline: Instant,
     /// Groups that were unreachable. The pass waits for each group only once.
-    unreachable: BTreeSet<GroupId>,
+    unreachable_groups: BTreeSet<GroupId>,
     /// Senders whose DSN failed. The pass waits for each sender only once.
     failed_senders: BTreeSet<String>,
-    changed: QueueChanged,
+    result: QueueChanged,
 }
 
 /// A delivery that waits in `group`, as administrators see it.
@@ -42,7 +42,7 @@ pub fn queue_row(group: GroupId, delivery: &QueuedDelivery) -> QueueRow {
         target: row.group.0,
         queued_ms: row.queued_ms,
         attempts: row.attempts,
-        next_ms: row.next_ms,
+        next_ms: row.next_attempt_ms,
         is_full: row.enforces_quota,
         reason: Some(if row.enforces_quota {
             QueueReason::Full
@@ -68,15 +68,15 @@ impl QueueWorker {
             worker: self,
             queue: self.store.queue(group),
             filter,
-            deadline: Instant::now() + QUEUE_CHANGED_WITHIN,
-            unreachable: BTreeSet::new(),
+            deadline: Instant::now() + QUEUE_CHANGE_TIMEOUT,
+            unreachable_groups: BTreeSet::new(),
             failed_senders: BTreeSet::new(),
-            changed: QueueChanged::default(),
+            result: QueueChanged::default(),
         };
         change.queue.catch_up().await?;
         // From here on, a message or a DSN may be stored before an error occurs.
         match change.run(action).await {
-            Ok(()) => Ok(change.changed),
+            Ok(()) => Ok(change.result),
             Err(error) => Err(StoreError::Uncertain(error.to_string())),
         }
     }
@@ -86,16 +86,16 @@ impl Change<'_> {
     async fn run(&mut self, action: QueueAction) -> Result<(), StoreError> {
         let mut after = None;
         while let Some(page) = self.next_page(&mut after).await? {
-            let done = match action {
+            let settled = match action {
                 QueueAction::Retry => self.retry(&page).await,
                 QueueAction::Bounce | QueueAction::Remove => self.give_up(&page).await,
                 QueueAction::Hold | QueueAction::Release => Vec::new(),
             };
-            self.worker.settle(&mut self.queue, &done).await?;
-            for (_, how) in done {
-                match how {
-                    Settled::Placed(_) => self.changed.delivered += 1,
-                    Settled::Undeliverable(_) => self.changed.removed += 1,
+            self.worker.settle(&mut self.queue, &settled).await?;
+            for (_, outcome) in settled {
+                match outcome {
+                    Settled::Placed(_) => self.result.delivered += 1,
+                    Settled::Undeliverable(_) => self.result.removed += 1,
                 }
             }
         }
@@ -103,11 +103,11 @@ impl Change<'_> {
         self.queue.catch_up().await?;
         let mut after = None;
         while let Some(page) = self.next_page(&mut after).await? {
-            self.changed.waiting += page.len();
+            self.result.waiting += page.len();
         }
-        if self.changed.waiting > 0 && self.is_past_deadline() {
+        if self.result.waiting > 0 && self.is_past_deadline() {
             let problem = "the call timed out: repeat the command";
-            self.changed.troubles.push(problem.to_owned());
+            self.result.troubles.push(problem.to_owned());
         }
         Ok(())
     }
@@ -124,35 +124,40 @@ impl Change<'_> {
         Instant::now() >= self.deadline
     }
 
-    async fn retry<'q>(&mut self, page: &'q [QueuedDelivery]) -> Done<'q> {
-        let mut done = Vec::new();
-        for batch in QueueBatch::all_of(page) {
+    async fn retry<'q>(&mut self, page: &'q [QueuedDelivery]) -> SettledDeliveries<'q> {
+        let mut settled = Vec::new();
+        for batch in QueueBatch::split_page(page) {
             if self.is_past_deadline() {
                 break;
             }
-            let mut attempts = Attempts::new(self.worker, &self.queue, AttemptTrigger::Manual, &mut self.unreachable);
+            let mut attempts = Attempts::new(
+                self.worker,
+                &self.queue,
+                AttemptTrigger::Manual,
+                &mut self.unreachable_groups,
+            );
             attempts.try_batch(batch).await;
-            done.extend(attempts.finish().0);
+            settled.extend(attempts.finish().0);
         }
-        done
+        settled
     }
 
-    async fn give_up<'q>(&mut self, page: &'q [QueuedDelivery]) -> Done<'q> {
-        let (mut done, how) = (Vec::new(), Settled::Undeliverable(Undeliverable::Removed));
+    async fn give_up<'q>(&mut self, page: &'q [QueuedDelivery]) -> SettledDeliveries<'q> {
+        let (mut settled, outcome) = (Vec::new(), Settled::Undeliverable(Undeliverable::Removed));
         for delivery in page {
             let sender = &delivery.row().sender;
             if self.is_past_deadline() || self.failed_senders.contains(sender) {
                 continue;
             }
-            match self.worker.notify(&self.queue, delivery, how).await {
-                Ok(()) => done.push((delivery, how)),
+            match self.worker.notify(&self.queue, delivery, outcome).await {
+                Ok(()) => settled.push((delivery, outcome)),
                 Err(reason) => {
                     self.failed_senders.insert(sender.clone());
                     let problem = format!("mail from <{sender}> stays queued, because its DSN failed: {reason}");
-                    self.changed.troubles.push(problem);
+                    self.result.troubles.push(problem);
                 }
             }
         }
-        done
+        settled
     }
 }

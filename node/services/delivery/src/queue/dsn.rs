@@ -12,8 +12,8 @@ use crate::notifier::DsnRecipients;
 use crate::success::SUCCESS;
 
 /// Returns the enhanced status code (RFC 3463) and the reason text.
-pub(super) fn status(why: Undeliverable) -> (StatusCode, &'static str) {
-    match why {
+pub(super) fn status(reason: Undeliverable) -> (StatusCode, &'static str) {
+    match reason {
         Undeliverable::NoSuchAccount => (StatusCode(5, 1, 1), "the account has been removed"),
         Undeliverable::Expired => (StatusCode(4, 4, 7), "its mailbox could not be reached for five days"),
         Undeliverable::Full => (StatusCode(5, 2, 2), "its mailbox has been full for five days"),
@@ -27,22 +27,22 @@ impl QueueWorker {
         &self,
         queue: &GroupQueue,
         delivery: &QueuedDelivery,
-        how: Settled,
+        outcome: Settled,
     ) -> Result<(), NotifyError> {
-        let Some((dsn_recipients, key)) = self.dsn_recipients(delivery, how).await? else {
+        let Some((dsn_recipients, key)) = self.dsn_recipients(delivery, outcome).await? else {
             return Ok(());
         };
         let (row, date) = (delivery.row(), self.zone.now());
         let RequestedDsn { message, recipient } = row.requested_dsn.clone().unwrap_or_default();
-        let (action, status, reason_text) = match how {
+        let (action, status, reason_text) = match outcome {
             Settled::Placed(_) => (DsnAction::Delivered, SUCCESS, String::new()),
-            Settled::Undeliverable(why) => {
-                let (status, reason) = status(why);
+            Settled::Undeliverable(cause) => {
+                let (status, reason) = status(cause);
                 // Name the account, because an alias can have several.
                 (DsnAction::Failed, status, format!("{reason} (account {})", row.account))
             }
         };
-        let notice = Dsn {
+        let report = Dsn {
             host: self.settings.host.as_str(),
             id: &delivery.id_text(),
             id_suffix: &row.account.to_string(),
@@ -60,14 +60,14 @@ impl QueueWorker {
                 is_reply: false,
                 remote: None,
             }],
-            remark: remark(how, key == delivery.daily_key()),
+            remark: remark(outcome, key == delivery.daily_key()),
         };
-        let beginning = match queue.read_head(delivery, notice.original_bytes_needed()).await {
+        let message_head = match queue.read_head(delivery, report.original_bytes_needed()).await {
             // Every copy is damaged, which is why the message was not delivered.
             Err(StoreError::Damaged(_)) => Vec::new(),
-            beginning => beginning?,
+            message_head => message_head?,
         };
-        let bytes = &notice.message(&beginning);
+        let bytes = &report.message(&message_head);
         self.notifier
             .send(&dsn_recipients, &GeneratedMessage { bytes, date, key }, queue.group())
             .await
@@ -78,22 +78,22 @@ impl QueueWorker {
     async fn dsn_recipients(
         &self,
         delivery: &QueuedDelivery,
-        how: Settled,
+        outcome: Settled,
     ) -> Result<Option<(DsnRecipients, DeliveryKey)>, NotifyError> {
         let row = delivery.row();
-        let wanted = row
+        let notify = row
             .requested_dsn
             .clone()
             .unwrap_or_default()
             .recipient
             .effective_notify();
-        let is_owed = match how {
-            Settled::Placed(_) => wanted.success,
-            Settled::Undeliverable(Undeliverable::Full | Undeliverable::Removed) => wanted.failure,
+        let is_due = match outcome {
+            Settled::Placed(_) => notify.success,
+            Settled::Undeliverable(Undeliverable::Full | Undeliverable::Removed) => notify.failure,
             // A failed DSN causes no further DSN, except to the postmaster for a mailbox that stays full or for a removal.
-            Settled::Undeliverable(_) => wanted.failure && !row.sender.is_empty(),
+            Settled::Undeliverable(_) => notify.failure && !row.sender.is_empty(),
         };
-        if !is_owed {
+        if !is_due {
             return Ok(None);
         }
         let sender = sender_of(row);
@@ -102,7 +102,7 @@ impl QueueWorker {
             // Another site may already have received this DSN from the former cluster.
             recipients = recipients.and_then(DsnRecipients::local_only);
         }
-        Ok(Some(match (recipients, how) {
+        Ok(Some(match (recipients, outcome) {
             (Some(recipients), _) if matches!(sender, DsnTarget::Trusted(_)) => (recipients, delivery.dsn_key()),
             // Anybody can forge a sender, and DSNs bypass the quota.
             (Some(recipients), _) => (recipients, delivery.daily_key()),
@@ -124,8 +124,8 @@ fn sender_of(row: &QueuedRow) -> DsnTarget {
     }
 }
 
-fn remark(how: Settled, is_daily: bool) -> Option<&'static str> {
-    match how {
+fn remark(outcome: Settled, is_daily: bool) -> Option<&'static str> {
+    match outcome {
         _ if is_daily => {
             Some("The sender had not logged in. You get one such notice a day: other messages may have failed too.")
         }

@@ -11,6 +11,7 @@ mod dsn;
 #[cfg(test)]
 mod tests;
 
+use async_trait::async_trait;
 use std::collections::BTreeSet;
 
 use attempt::Attempts;
@@ -25,7 +26,7 @@ use node_base::time_zone::ClusterZone;
 use node_base::worker::Worker;
 
 use super::Notifier;
-use super::limits::{QUEUE_COUNT_TURNS, QUEUE_EVERY, QUEUE_PAGES_PER_TURN, QUEUES_AT_ONCE};
+use super::limits::{QUEUE_CONCURRENCY, QUEUE_COUNT_INTERVAL_ROUNDS, QUEUE_PAGES_PER_ROUND, QUEUE_POLL_INTERVAL};
 use crate::DeliveryContext;
 use crate::log::{DeliveryLog, DeliveryRecord, LoggedOutcome};
 pub use change::queue_row;
@@ -66,17 +67,18 @@ pub struct QueueWorker {
     zone: ClusterZone,
 }
 
+#[async_trait]
 impl Worker for QueueWorker {
     const NAME: &'static str = "queue";
 
     /// Runs for ever. Cancel safe: every step may be repeated.
     async fn work(&self) {
-        let mut ticker = tokio::time::interval(QUEUE_EVERY);
+        let mut ticker = tokio::time::interval(QUEUE_POLL_INTERVAL);
         ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         for round in 0_u32.. {
             ticker.tick().await;
             self.run_round(now_ms()).await;
-            if round % QUEUE_COUNT_TURNS == 0 {
+            if round % QUEUE_COUNT_INTERVAL_ROUNDS == 0 {
                 self.update_gauge().await;
             }
         }
@@ -108,13 +110,13 @@ impl QueueWorker {
 
     /// Runs one round over all groups that this node leads.
     async fn run_round(&self, now_ms: u64) {
-        let work = |group| async move {
+        let process = |group| async move {
             if let Err(error) = self.process_group(group, now_ms).await {
                 tracing::debug!(%group, %error, "failed to process the delivery queue, will retry");
             }
         };
-        futures::stream::iter(self.queues.groups().into_iter().map(work))
-            .buffer_unordered(QUEUES_AT_ONCE)
+        futures::stream::iter(self.queues.groups().into_iter().map(process))
+            .buffer_unordered(QUEUE_CONCURRENCY)
             .collect::<()>()
             .await;
     }
@@ -130,38 +132,38 @@ impl QueueWorker {
         let mut queue = self.store.queue(group);
         // Wait for an unreachable group only once per round.
         let mut unreachable = BTreeSet::new();
-        for _ in 0..QUEUE_PAGES_PER_TURN {
+        for _ in 0..QUEUE_PAGES_PER_ROUND {
             let page = queue.due(now_ms).await?;
             if page.is_empty() {
                 break;
             }
             let mut attempts = Attempts::new(self, &queue, attempt::AttemptTrigger::Due { now_ms }, &mut unreachable);
-            for batch in QueueBatch::all_of(&page) {
+            for batch in QueueBatch::split_page(&page) {
                 attempts.try_batch(batch).await;
             }
-            let (done, deferred) = attempts.finish();
+            let (settled, deferred) = attempts.finish();
             queue.defer(&deferred).await?;
-            self.settle(&mut queue, &done).await?;
+            self.settle(&mut queue, &settled).await?;
         }
         Ok(())
     }
 
     /// Logs deliveries in the delivery log, and removes them from the queue.
-    async fn settle(&self, queue: &mut GroupQueue, done: &[(&QueuedDelivery, Settled)]) -> Result<(), StoreError> {
-        for (delivery, how) in done {
-            self.record(delivery, *how);
+    async fn settle(&self, queue: &mut GroupQueue, settled: &[(&QueuedDelivery, Settled)]) -> Result<(), StoreError> {
+        for (delivery, outcome) in settled {
+            self.record(delivery, *outcome);
         }
-        let done: Vec<_> = done.iter().map(|(delivery, _)| *delivery).collect();
-        queue.complete(&done).await
+        let settled: Vec<_> = settled.iter().map(|(delivery, _)| *delivery).collect();
+        queue.complete(&settled).await
     }
 
     /// Logs a delivery that is about to leave the queue. A failure before its removal duplicates the line.
-    fn record(&self, delivery: &QueuedDelivery, how: Settled) {
+    fn record(&self, delivery: &QueuedDelivery, settled: Settled) {
         let row = delivery.row();
-        let (outcome, label) = match how {
+        let (outcome, label) = match settled {
             Settled::Placed(placed) => (LoggedOutcome::placed(row.account, &placed, None), "delivered"),
-            Settled::Undeliverable(why) => {
-                let (enhanced, text) = dsn::status(why);
+            Settled::Undeliverable(reason) => {
+                let (enhanced, text) = dsn::status(reason);
                 let (code, enhanced, text) = (550, Some(enhanced.to_string()), text.to_owned());
                 (LoggedOutcome::Refused { code, enhanced, text }, "failed")
             }
@@ -177,7 +179,7 @@ impl QueueWorker {
             helo: None,
             sender: row.sender.clone(),
             recipient: row.recipient.clone(),
-            accounts: match how {
+            accounts: match settled {
                 Settled::Placed(_) => Vec::new(),
                 Settled::Undeliverable(_) => vec![row.account.0],
             },

@@ -11,13 +11,13 @@ use auth::testing::bootstrap_command;
 use cluster_directory::testing::{address, empty_group};
 use cluster_directory::{ActivateAccount, AddAccount, AddDomain, Credential, Directory, RemoveAccount};
 use mail_model::{AccountId, Domain, GroupId, ReplicaId};
-use mailstore::command::EnqueueFor;
+use mailstore::command::QueuedRecipient;
 use mailstore::front::{
     Accepted, Account, DeliverRecipient, Deliveries, Delivery, DeliveryCloser, ErrorClass, Freshness, StoreError,
 };
-use mailstore::limits::{QUEUE_RETRY_MS_MAX, QUEUE_RETRY_MS_MIN, QUEUED_MS};
+use mailstore::limits::{QUEUE_LIFETIME_MS, QUEUE_RETRY_MS_MAX, QUEUE_RETRY_MS_MIN};
 use mailstore::record::RequestedDsn;
-use mailstore::testing::{ANN, BOB, Cluster, DATE, Fault, ONE, TWO, message, name, noise, uid};
+use mailstore::testing::{ANN, BOB, Cluster, DATE, Fault, ONE, TWO, incompressible_bytes, message, name, uid};
 use mailstore::{DeliveryId, DeliveryKey, Mailstore};
 use node_base::testing::settings;
 use node_base::time_zone::ClusterZone;
@@ -31,7 +31,7 @@ const THREE: GroupId = GroupId(3);
 const CAT: AccountId = AccountId(13);
 const CARL: &str = "carl@test.example";
 
-fn to(account: AccountId, group: GroupId) -> DeliverRecipient {
+fn recipient_in(account: AccountId, group: GroupId) -> DeliverRecipient {
     DeliverRecipient {
         account,
         group,
@@ -100,7 +100,7 @@ impl World {
     fn recipients(&self) -> Vec<DeliverRecipient> {
         self.accounts
             .iter()
-            .map(|account| to(account.id(), account.group()))
+            .map(|account| recipient_in(account.id(), account.group()))
             .collect()
     }
 
@@ -144,7 +144,7 @@ impl World {
         }
     }
 
-    async fn work(&self) {
+    async fn run_worker_round(&self) {
         self.worker.run_round(self.now_ms()).await;
     }
 
@@ -152,7 +152,7 @@ impl World {
     async fn drain_queues(&self) {
         for _ in 0..4 {
             self.advance_clock(Duration::from_millis(QUEUE_RETRY_MS_MAX));
-            self.work().await;
+            self.run_worker_round().await;
         }
         for group in [ONE, TWO, THREE] {
             assert!(
@@ -172,15 +172,15 @@ impl World {
         found.records.into_iter().map(|record| record.outcome).collect()
     }
 
-    async fn count(&self, at: usize) -> u64 {
-        self.accounts[at].quota(Freshness::Latest).await.unwrap().messages
+    async fn message_count(&self, index: usize) -> u64 {
+        self.accounts[index].quota(Freshness::Latest).await.unwrap().messages
     }
 
     fn check(&self) {
         for group in [ONE, TWO, THREE] {
-            let of_group = self.accounts.iter().filter(|account| account.group() == group);
+            let group_accounts = self.accounts.iter().filter(|account| account.group() == group);
             self.cluster
-                .check(group, &of_group.map(Account::id).collect::<Vec<_>>());
+                .check(group, &group_accounts.map(Account::id).collect::<Vec<_>>());
         }
     }
 }
@@ -189,9 +189,9 @@ fn is_queued(answer: &Result<Accepted, StoreError>) -> bool {
     matches!(answer, Ok(Accepted::Queued(_)))
 }
 
-async fn bytes_of(account: &Account, at: u32) -> Vec<u8> {
+async fn bytes_of(account: &Account, message_uid: u32) -> Vec<u8> {
     let inbox = account.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
-    let (details, _) = account.details(inbox, &[uid(at)], false).await.unwrap();
+    let (details, _) = account.details(inbox, &[uid(message_uid)], false).await.unwrap();
     let mut reader = account.read(&details[0], 0..u64::MAX);
     let mut bytes = Vec::new();
     while let Some(part) = reader.next().await.unwrap() {
@@ -216,7 +216,7 @@ async fn queued_smtputf8_mail_gets_its_downgraded_form() {
         let body = world.cluster.body(&[ONE, TWO], "Subject: ä\r\n\r\n".as_bytes()).await;
         let mut delivery = transaction(world.now_ms());
         delivery.sender = Some("jörg@a.example".to_owned());
-        world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+        world.cluster.groups.queue_faults(TWO, [Some(Fault::NotDone)]);
         let delivered = world.cluster.mailstore().deliver(body, &delivery, &recipients).await;
         assert!(is_queued(&delivered.results[1]));
         world.drain_queues().await;
@@ -231,35 +231,35 @@ async fn queued_smtputf8_mail_gets_its_downgraded_form() {
 async fn m13_mail_for_an_unavailable_group_is_queued_and_arrives_unchanged() {
     let cases = [
         (message(1), Fault::NotDone),
-        (noise(600_000), Fault::NotDone),
+        (incompressible_bytes(600_000), Fault::NotDone),
         (message(1), Fault::NoSpace),
     ];
     for (bytes, fault) in cases {
         let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
         let store = world.cluster.mailstore();
         let body = world.cluster.body(&[ONE, TWO], &bytes).await;
-        world.cluster.groups.plan(TWO, [Some(fault)]);
+        world.cluster.groups.queue_faults(TWO, [Some(fault)]);
         let delivered = store
             .deliver(body, &transaction(world.now_ms()), &world.recipients())
             .await;
-        assert!(matches!(delivered.results[0], Ok(Accepted::Placed(_))));
+        assert!(matches!(delivered.results[0], Ok(Accepted::Stored(_))));
         assert!(is_queued(&delivered.results[1]));
         let waiting = store.queued(ONE, u64::MAX, None).await.unwrap();
         assert_eq!(waiting.len(), 1);
         let row = waiting[0].row();
         assert_eq!((row.sender.as_str(), row.account, row.group), (CARL, BOB, TWO));
         // The message is not delivered before it is due, and is then delivered once.
-        world.work().await;
-        assert_eq!(world.count(1).await, 0);
+        world.run_worker_round().await;
+        assert_eq!(world.message_count(1).await, 0);
         world.advance_clock(Duration::from_millis(QUEUE_RETRY_MS_MIN));
-        world.work().await;
-        assert_eq!(world.count(1).await, 1);
+        world.run_worker_round().await;
+        assert_eq!(world.message_count(1).await, 1);
         assert_eq!(
             bytes_of(&world.accounts[1], 1).await,
             [b"Delivered-To: 12\r\n", &*bytes].concat()
         );
         world.drain_queues().await;
-        assert_eq!((world.count(0).await, world.count(1).await), (1, 1));
+        assert_eq!((world.message_count(0).await, world.message_count(1).await), (1, 1));
         let logged = world.logged("12@test.example").await;
         assert!(
             matches!(
@@ -282,7 +282,7 @@ async fn m13_nothing_is_queued_without_a_commit_or_after_a_refusal() {
     let store = world.cluster.mailstore();
     for fault in [Fault::NotDone, Fault::NoSpace] {
         for group in [ONE, TWO, THREE] {
-            world.cluster.groups.plan(group, [Some(fault)]);
+            world.cluster.groups.queue_faults(group, [Some(fault)]);
         }
         let delivered = world.send(store, &message(1)).await;
         assert!(delivered.results.iter().all(|answer| {
@@ -292,33 +292,33 @@ async fn m13_nothing_is_queued_without_a_commit_or_after_a_refusal() {
         }));
     }
     // One account does not exist, so the client gets a refusal and keeps the message for all recipients.
-    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+    world.cluster.groups.queue_faults(TWO, [Some(Fault::NotDone)]);
     let body = world.cluster.body(&[ONE, TWO, THREE], &message(2)).await;
     let mut recipients = world.recipients();
     recipients[0].account = AccountId(99);
     let delivered = store.deliver(body, &transaction(world.now_ms()), &recipients).await;
     assert!(delivered.results[0].is_err() && delivered.results[1].is_err() && delivered.results[2].is_ok());
     // LMTP returns a separate reply for each recipient.
-    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+    world.cluster.groups.queue_faults(TWO, [Some(Fault::NotDone)]);
     let body = world.cluster.body(&[ONE, TWO, THREE], &message(3)).await;
     let mut lmtp = transaction(world.now_ms());
     lmtp.may_queue = false;
     let delivered = store.deliver(body, &lmtp, &world.recipients()).await;
     assert!(delivered.results[0].is_ok() && delivered.results[1].is_err());
     world.drain_queues().await;
-    assert_eq!(world.count(1).await, 0);
+    assert_eq!(world.message_count(1).await, 0);
     world.check();
 }
 
 #[tokio::test]
 async fn m13_a_queued_message_is_delivered_beyond_the_quota() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
-    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+    world.cluster.groups.queue_faults(TWO, [Some(Fault::NotDone)]);
     let delivered = world.send(world.cluster.mailstore(), &message(1)).await;
     assert!(is_queued(&delivered.results[1]));
     world.accounts[1].set_quota(Some(0)).await.unwrap();
     world.drain_queues().await;
-    assert_eq!(world.count(1).await, 1, "nothing bounces after 250");
+    assert_eq!(world.message_count(1).await, 1, "nothing bounces after 250");
     world.check();
 }
 
@@ -327,43 +327,48 @@ async fn empty_queue_is_read_again_after_a_change() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
     world.worker.update_gauge().await;
     let before = world.cluster.groups.counts(ONE).queries;
-    world.work().await;
+    world.run_worker_round().await;
     assert_eq!(world.cluster.groups.counts(ONE).queries, before);
-    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+    world.cluster.groups.queue_faults(TWO, [Some(Fault::NotDone)]);
     let delivered = world.send(world.cluster.mailstore(), &message(1)).await;
     assert!(is_queued(&delivered.results[1]));
     world.drain_queues().await;
-    assert_eq!(world.count(1).await, 1);
+    assert_eq!(world.message_count(1).await, 1);
 }
 
 #[tokio::test]
 async fn unreachable_target_is_retried_with_backoff() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
-    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+    world.cluster.groups.queue_faults(TWO, [Some(Fault::NotDone)]);
     drop(world.send(world.cluster.mailstore(), &message(1)).await);
     let store = world.cluster.mailstore();
     for (attempts, pause_ms) in (1..).zip([10_000, 20_000, 40_000]) {
-        let due_ms = store.queued(ONE, u64::MAX, None).await.unwrap()[0].row().next_ms;
+        let due_ms = store.queued(ONE, u64::MAX, None).await.unwrap()[0]
+            .row()
+            .next_attempt_ms;
         world.advance_clock(Duration::from_millis(due_ms - world.now_ms()));
-        world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
-        world.work().await;
+        world.cluster.groups.queue_faults(TWO, [Some(Fault::NotDone)]);
+        world.run_worker_round().await;
         let row = store.queued(ONE, u64::MAX, None).await.unwrap()[0].row().clone();
-        assert_eq!((row.attempts, row.next_ms - world.now_ms()), (attempts, pause_ms));
+        assert_eq!(
+            (row.attempts, row.next_attempt_ms - world.now_ms()),
+            (attempts, pause_ms)
+        );
     }
     world.drain_queues().await;
-    assert_eq!(world.count(1).await, 1);
+    assert_eq!(world.message_count(1).await, 1);
     world.check();
 }
 
 #[tokio::test]
 async fn the_queue_takes_a_message_once_and_shares_its_body() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO), (CAT, TWO)]).await;
-    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+    world.cluster.groups.queue_faults(TWO, [Some(Fault::NotDone)]);
     let delivered = world.send(world.cluster.mailstore(), &message(1)).await;
     assert!(is_queued(&delivered.results[1]) && is_queued(&delivered.results[2]));
     assert_eq!(world.cluster.live_blobs(ONE), 1);
     world.drain_queues().await;
-    assert_eq!((world.count(1).await, world.count(2).await), (1, 1));
+    assert_eq!((world.message_count(1).await, world.message_count(2).await), (1, 1));
     assert_eq!(world.cluster.live_blobs(TWO), 1);
     world.check();
 }
@@ -373,30 +378,32 @@ async fn m13_large_message_is_queued_even_if_other_recipients_have_it() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
     for _ in 0..2 {
         // Fail both the piece upload and the delivery. Our reply to the client is lost both times.
-        world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
-        let delivered = world.send(world.cluster.mailstore(), &noise(600_000)).await;
-        assert!(matches!(delivered.results[0], Ok(Accepted::Placed(_))));
+        world.cluster.groups.queue_faults(TWO, [Some(Fault::NotDone)]);
+        let delivered = world
+            .send(world.cluster.mailstore(), &incompressible_bytes(600_000))
+            .await;
+        assert!(matches!(delivered.results[0], Ok(Accepted::Stored(_))));
         assert!(is_queued(&delivered.results[1]));
         world.advance_clock(Duration::from_millis(10));
     }
     world.drain_queues().await;
-    assert_eq!((world.count(0).await, world.count(1).await), (1, 1));
+    assert_eq!((world.message_count(0).await, world.message_count(1).await), (1, 1));
 }
 
 /// A directory that knows the groups `ONE` and `TWO`.
 async fn bootstrapped_directory() -> Directory {
-    let mut found = bootstrap_command();
-    let mut second = found.replicas.last().unwrap().clone();
+    let mut bootstrap = bootstrap_command();
+    let mut second = bootstrap.replicas.last().unwrap().clone();
     (second.id, second.group) = (ReplicaId(3), TWO);
-    found.groups.push(TWO);
-    found.replicas.push(second);
+    bootstrap.groups.push(TWO);
+    bootstrap.replicas.push(second);
     let directory = Directory::new(empty_group());
-    directory.change(found).await.unwrap();
+    directory.change(bootstrap).await.unwrap();
     directory
 }
 
 /// A directory with postmaster@a.org and bob@a.org, and their accounts in the groups that it gave them.
-async fn with_names() -> (World, AccountId) {
+async fn world_with_addresses() -> (World, AccountId) {
     let directory = bootstrapped_directory().await;
     let domain = Domain::new("a.org").unwrap();
     directory.change(AddDomain { domain }).await.unwrap();
@@ -425,35 +432,35 @@ fn enqueue(world: &World, sender: &str, account: AccountId) {
     enqueue_with(world, sender, account, "", None);
 }
 
-fn enqueue_with(world: &World, sender: &str, account: AccountId, prefix: &str, asked: Option<RequestedDsn>) {
-    let to = EnqueueFor {
+fn enqueue_with(world: &World, sender: &str, account: AccountId, prefix: &str, requested_dsn: Option<RequestedDsn>) {
+    let to = QueuedRecipient {
         account,
         group: TWO,
         prefix: prefix.into(),
         key: DeliveryKey([u8::try_from(account.0).unwrap(); 16]),
         recipient: "gone@a.org".to_owned(),
         enforces_quota: false,
-        requested_dsn: asked,
+        requested_dsn,
         is_junk: false,
     };
     world.cluster.enqueue(THREE, &message(7), sender, to);
 }
 
 /// Whether the delivery log says that the account was removed.
-fn is_gone(outcome: &LoggedOutcome) -> bool {
+fn is_account_removed(outcome: &LoggedOutcome) -> bool {
     matches!(outcome, LoggedOutcome::Refused { code: 550, enhanced: Some(status), .. } if status == "5.1.1")
 }
 
 #[tokio::test]
 async fn m13_undeliverable_mail_bounces_once_and_a_dsn_never_bounces() {
     let nobody = AccountId(99);
-    for (sender, teller) in [
+    for (sender, notified_index) in [
         ("bob@a.org", 1),
         ("carl@elsewhere.org", 0),
         ("not an address", 0),
         ("", 2),
     ] {
-        let (world, _) = with_names().await;
+        let (world, _) = world_with_addresses().await;
         enqueue(&world, sender, nobody);
         // The reply of the group that stores the DSN is lost, and the source group does not learn that the delivery is done.
         for group in [ONE, TWO] {
@@ -461,19 +468,19 @@ async fn m13_undeliverable_mail_bounces_once_and_a_dsn_never_bounces() {
             world
                 .cluster
                 .groups
-                .plan(group, clean.into_iter().chain([Some(Fault::LostAnswer)]));
+                .queue_faults(group, clean.into_iter().chain([Some(Fault::LostAnswer)]));
         }
         world
             .cluster
             .groups
-            .plan(THREE, [Some(Fault::NotDone), Some(Fault::LostAnswer)]);
+            .queue_faults(THREE, [Some(Fault::NotDone), Some(Fault::LostAnswer)]);
         world.advance_clock(Duration::from_millis(QUEUE_RETRY_MS_MIN));
-        world.work().await;
+        world.run_worker_round().await;
         world.drain_queues().await;
-        let counts = (world.count(0).await, world.count(1).await);
-        assert_eq!(counts, [(1, 0), (0, 1), (0, 0)][teller], "{sender}");
-        if teller < 2 {
-            let text = String::from_utf8(bytes_of(&world.accounts[teller], 1).await).unwrap();
+        let counts = (world.message_count(0).await, world.message_count(1).await);
+        assert_eq!(counts, [(1, 0), (0, 1), (0, 0)][notified_index], "{sender}");
+        if notified_index < 2 {
+            let text = String::from_utf8(bytes_of(&world.accounts[notified_index], 1).await).unwrap();
             assert!(text.starts_with("Return-Path: <>\r\nDelivered-To: "), "{text}");
             assert!(
                 text.contains("Subject: Your message was not delivered to gone@a.org\r\n")
@@ -483,14 +490,17 @@ async fn m13_undeliverable_mail_bounces_once_and_a_dsn_never_bounces() {
             );
         }
         let logged = world.logged("gone@a.org").await;
-        assert!(!logged.is_empty() && logged.iter().all(is_gone), "{logged:?}");
+        assert!(
+            !logged.is_empty() && logged.iter().all(is_account_removed),
+            "{logged:?}"
+        );
         world.check();
     }
 }
 
 #[tokio::test]
 async fn m13_account_counts_as_removed_only_if_the_directory_confirms_it() {
-    let (world, bob) = with_names().await;
+    let (world, bob) = world_with_addresses().await;
     let postmaster = &world.accounts[0];
     // The account is in a different group than the queue has recorded. That group has no such account, but the directory has the
     // right group.
@@ -502,12 +512,12 @@ async fn m13_account_counts_as_removed_only_if_the_directory_confirms_it() {
         matches!(logged.as_slice(), [LoggedOutcome::Accepted { .. }]),
         "{logged:?}"
     );
-    assert_eq!(world.count(0).await, 1, "it follows the account");
+    assert_eq!(world.message_count(0).await, 1, "it follows the account");
     world.directory.change(RemoveAccount { account: bob }).await.unwrap();
     enqueue(&world, "bob@a.org", AccountId(98));
     world.drain_queues().await;
     assert_eq!(
-        world.count(0).await,
+        world.message_count(0).await,
         2,
         "a removed sender has no account: the postmaster is told"
     );
@@ -516,31 +526,39 @@ async fn m13_account_counts_as_removed_only_if_the_directory_confirms_it() {
 
 #[tokio::test]
 async fn m13_queued_delivery_bounces_after_five_days() {
-    let (world, _) = with_names().await;
-    let bob = to(world.accounts[1].id(), world.accounts[1].group());
+    let (world, _) = world_with_addresses().await;
+    let bob = recipient_in(world.accounts[1].id(), world.accounts[1].group());
     let store = world.cluster.mailstore();
     let other = if bob.group == ONE { TWO } else { ONE };
     let carl = world.cluster.mailstore().account(CAT, other);
     carl.ensure(None).await.unwrap();
-    for is_back in [false, true] {
-        let body = world.cluster.body(&[ONE, TWO], &message(u64::from(is_back))).await;
-        world.cluster.groups.plan(bob.group, [Some(Fault::NotDone)]);
+    for group_returns in [false, true] {
+        let body = world
+            .cluster
+            .body(&[ONE, TWO], &message(u64::from(group_returns)))
+            .await;
+        world.cluster.groups.queue_faults(bob.group, [Some(Fault::NotDone)]);
         let mut delivery = transaction(world.now_ms());
         delivery.sender = Some("postmaster@a.org".to_owned());
-        let delivered = store.deliver(body, &delivery, &[to(CAT, other), bob.clone()]).await;
+        let delivered = store
+            .deliver(body, &delivery, &[recipient_in(CAT, other), bob.clone()])
+            .await;
         assert!(is_queued(&delivered.results[1]));
         // The worker does not run for five days. It then makes two more attempts, because the group may be about to return as
         // well.
-        world.advance_clock(Duration::from_millis(QUEUED_MS));
+        world.advance_clock(Duration::from_millis(QUEUE_LIFETIME_MS));
         for _ in 0..2 {
-            if !is_back {
-                world.cluster.groups.plan(bob.group, [Some(Fault::NotDone)]);
+            if !group_returns {
+                world.cluster.groups.queue_faults(bob.group, [Some(Fault::NotDone)]);
             }
-            world.work().await;
+            world.run_worker_round().await;
             world.advance_clock(Duration::from_millis(QUEUE_RETRY_MS_MAX));
         }
-        world.work().await;
-        assert_eq!((world.count(0).await, world.count(1).await), (1, u64::from(is_back)));
+        world.run_worker_round().await;
+        assert_eq!(
+            (world.message_count(0).await, world.message_count(1).await),
+            (1, u64::from(group_returns))
+        );
     }
     let text = String::from_utf8(bytes_of(&world.accounts[0], 1).await).unwrap();
     assert!(text.contains("Status: 4.4.7\r\n"), "{text}");
@@ -548,72 +566,78 @@ async fn m13_queued_delivery_bounces_after_five_days() {
 
 #[tokio::test]
 async fn i19_queued_delivery_creates_a_missing_junk_mailbox() {
-    let (world, _) = &with_names().await;
+    let (world, _) = &world_with_addresses().await;
     let (first, bob) = (&world.accounts[0], &world.accounts[1]);
     bob.delete(name("Junk")).await.unwrap();
     let body = world.cluster.body(&[ONE, TWO, THREE], &message(1)).await;
     let waiting = DeliverRecipient {
         has_free_quota: false,
         is_junk: true,
-        ..to(bob.id(), bob.group())
+        ..recipient_in(bob.id(), bob.group())
     };
-    let (delivery, both) = (transaction(world.now_ms()), [to(first.id(), first.group()), waiting]);
-    let delivered = world.cluster.mailstore().deliver(body, &delivery, &both).await;
+    let (delivery, recipients) = (
+        transaction(world.now_ms()),
+        [recipient_in(first.id(), first.group()), waiting],
+    );
+    let delivered = world.cluster.mailstore().deliver(body, &delivery, &recipients).await;
     assert!(is_queued(&delivered.results[1]));
     world.drain_queues().await;
     let junk = bob.mailbox(name("Junk"), Freshness::Latest).await.unwrap().info;
-    assert_eq!((junk.messages, world.count(1).await), (1, 1));
+    assert_eq!((junk.messages, world.message_count(1).await), (1, 1));
 }
 
 #[tokio::test]
 async fn m13_mail_for_a_full_mailbox_waits_for_space_or_bounces() {
-    let (world, _) = &with_names().await;
+    let (world, _) = &world_with_addresses().await;
     let store = world.cluster.mailstore();
     let (first, bob) = (&world.accounts[0], &world.accounts[1]);
     let send = |number: u64| async move {
         let body = world.cluster.body(&[ONE, TWO, THREE], &message(number)).await;
         let full = DeliverRecipient {
             has_free_quota: false,
-            ..to(bob.id(), bob.group())
+            ..recipient_in(bob.id(), bob.group())
         };
         let mut delivery = transaction(world.now_ms());
         delivery.sender = Some("postmaster@a.org".to_owned());
         // LMTP never queues mail for an unreachable group, but a full mailbox is a different case.
         delivery.may_queue = number == 1;
         store
-            .deliver(body, &delivery, &[to(first.id(), first.group()), full])
+            .deliver(body, &delivery, &[recipient_in(first.id(), first.group()), full])
             .await
     };
     bob.set_quota(Some(0)).await.unwrap();
     for number in 1..=2 {
         let delivered = send(number).await;
-        assert!(matches!(delivered.results[0], Ok(Accepted::Placed(_))));
+        assert!(matches!(delivered.results[0], Ok(Accepted::Stored(_))));
         assert!(is_queued(&delivered.results[1]));
         delivered.open.close();
         DeliveryCloser::new(store.clone()).run_once().await;
         world.advance_clock(Duration::from_millis(QUEUE_RETRY_MS_MAX));
-        world.work().await;
-        assert_eq!((world.count(0).await, world.count(1).await), (number, number - 1));
+        world.run_worker_round().await;
+        assert_eq!(
+            (world.message_count(0).await, world.message_count(1).await),
+            (number, number - 1)
+        );
         if number == 1 {
             bob.set_quota(None).await.unwrap();
             world.drain_queues().await;
-            assert_eq!(world.count(1).await, 1);
+            assert_eq!(world.message_count(1).await, 1);
             bob.set_quota(Some(0)).await.unwrap();
         }
     }
-    world.advance_clock(Duration::from_millis(QUEUED_MS));
+    world.advance_clock(Duration::from_millis(QUEUE_LIFETIME_MS));
     for _ in 0..3 {
-        world.work().await;
+        world.run_worker_round().await;
         world.advance_clock(Duration::from_millis(QUEUE_RETRY_MS_MAX));
     }
-    assert_eq!((world.count(0).await, world.count(1).await), (3, 1));
+    assert_eq!((world.message_count(0).await, world.message_count(1).await), (3, 1));
     let text = String::from_utf8(bytes_of(first, 3).await).unwrap();
     assert!(text.contains("Status: 5.2.2\r\n"), "{text}");
     // If all accounts are over quota, the client gets a refusal.
     let body = world.cluster.body(&[ONE, TWO, THREE], &message(3)).await;
     let full = DeliverRecipient {
         has_free_quota: false,
-        ..to(bob.id(), bob.group())
+        ..recipient_in(bob.id(), bob.group())
     };
     let refused = store.deliver(body, &transaction(world.now_ms()), &[full]).await;
     let error = refused.results[0].as_ref().unwrap_err();
@@ -668,7 +692,7 @@ struct Client {
     nodes: Vec<Mailstore>,
     closers: Vec<DeliveryCloser>,
     /// For each message: how often the client intended to send it, and whether the client still waits for our reply.
-    meant: [(u64, bool); 2],
+    intended: [(u64, bool); 2],
 }
 
 impl Client {
@@ -678,7 +702,7 @@ impl Client {
         Self {
             nodes,
             closers,
-            meant: [(0, false); 2],
+            intended: [(0, false); 2],
         }
     }
 
@@ -691,20 +715,20 @@ impl Client {
         }
     }
 
-    async fn send(&mut self, world: &World, message: usize, node: usize, heard: bool) {
-        let (meant, waits) = &mut self.meant[message];
-        if !*waits {
-            (*meant, *waits) = (*meant + 1, true);
+    async fn send(&mut self, world: &World, message: usize, node: usize, receives_reply: bool) {
+        let (intended_count, awaits_reply) = &mut self.intended[message];
+        if !*awaits_reply {
+            (*intended_count, *awaits_reply) = (*intended_count + 1, true);
         }
         let bytes = if message == 0 {
             mailstore::testing::message(1)
         } else {
-            noise(300_000)
+            incompressible_bytes(300_000)
         };
         let delivered = world.send(&self.nodes[node], &bytes).await;
         world.advance_clock(Duration::from_millis(10));
-        if heard && delivered.results.iter().all(Result::is_ok) {
-            *waits = false;
+        if receives_reply && delivered.results.iter().all(Result::is_ok) {
+            *awaits_reply = false;
             delivered.open.close();
         }
     }
@@ -718,36 +742,36 @@ async fn history(steps: Vec<(Step, [Vec<Option<Fault>>; 3])>) {
         if let Step::Send { node, .. } = step
             && node != last_node
         {
-            world.cluster.groups.heal();
+            world.cluster.groups.clear_faults();
             client.close().await;
             last_node = node;
         }
         for (group, faults) in [ONE, TWO, THREE].into_iter().zip(faults) {
-            world.cluster.groups.plan(group, faults);
+            world.cluster.groups.queue_faults(group, faults);
         }
         match step {
             Step::Send { message, node, heard } => client.send(&world, message, node, heard).await,
-            Step::Work => world.work().await,
+            Step::Work => world.run_worker_round().await,
             Step::Close => client.close().await,
             Step::WorkAndClose => {
-                tokio::join!(world.work(), client.close());
+                tokio::join!(world.run_worker_round(), client.close());
             }
             Step::Pass { seconds } => world.advance_clock(Duration::from_secs(seconds)),
         }
     }
-    world.cluster.groups.heal();
+    world.cluster.groups.clear_faults();
     client.close().await;
     for message in 0..2 {
-        while client.meant[message].1 {
+        while client.intended[message].1 {
             client.send(&world, message, last_node, true).await;
             client.close().await;
         }
     }
     world.drain_queues().await;
     client.close().await;
-    let meant = client.meant[0].0 + client.meant[1].0;
-    for at in 0..3 {
-        assert_eq!(world.count(at).await, meant, "account {at}");
+    let intended_count = client.intended[0].0 + client.intended[1].0;
+    for index in 0..3 {
+        assert_eq!(world.message_count(index).await, intended_count, "account {index}");
     }
     world.cluster.assert_uploads_expire().await;
     world.check();

@@ -8,6 +8,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use cluster_config::admin::UndeliverableMail;
 use cluster_directory::{Read, Subject};
 use futures::future::join_all;
@@ -18,7 +19,7 @@ use mailstore::record::Undeliverable;
 use metrics::{counter, describe_counter, describe_gauge, gauge};
 use node_base::clock::now_ms;
 use node_base::events::{EventKind, Journal};
-use node_base::limits::DROPPED_TOLD_EVERY;
+use node_base::limits::DROP_REPORT_INTERVAL;
 use node_base::worker::Worker;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
@@ -27,7 +28,7 @@ use super::{Retention, remove};
 use crate::DeliveryContext;
 use crate::limits::{UNDELIVERABLE_COUNT_INTERVAL, UNDELIVERABLE_EXPIRY_INTERVAL};
 
-const DROPPED: &str = "holdfast_undeliverable_dropped_total";
+const DROPPED_METRIC: &str = "holdfast_undeliverable_dropped_total";
 
 /// The worker that counts and expires undeliverable mail.
 pub struct UndeliverableExpiry {
@@ -41,6 +42,7 @@ pub struct UndeliverableExpiry {
     pub total: watch::Sender<UndeliverableMail>,
 }
 
+#[async_trait]
 impl Worker for UndeliverableExpiry {
     const NAME: &'static str = "undeliverable-mail";
 
@@ -57,15 +59,15 @@ impl UndeliverableExpiry {
         loop {
             let mut total = UndeliverableMail::default();
             for group in self.context.store.led_groups() {
-                let own = self
+                let group_total = self
                     .context
                     .store
                     .outbound(group)
                     .undeliverable_total()
                     .await
                     .unwrap_or_default();
-                total.messages += own.messages;
-                total.bytes += own.bytes;
+                total.messages += group_total.messages;
+                total.bytes += group_total.bytes;
             }
             gauge!("holdfast_undeliverable_messages").set(total.messages as f64);
             gauge!("holdfast_undeliverable_bytes").set(total.bytes as f64);
@@ -81,7 +83,7 @@ impl UndeliverableExpiry {
             if self.total.borrow().messages > 0 {
                 unreported += expire(&self.context, now_ms()).await;
             }
-            if unreported > 0 && reported_at.is_none_or(|at| at.elapsed() >= DROPPED_TOLD_EVERY) {
+            if unreported > 0 && reported_at.is_none_or(|last_report| last_report.elapsed() >= DROP_REPORT_INTERVAL) {
                 let text = format!(
                     "undeliverable mail exceeded its size limit, so the oldest was removed early (messages: {unreported})"
                 );
@@ -98,27 +100,29 @@ pub async fn expire(context: &DeliveryContext, now_ms: u64) -> u64 {
     let Ok(policy) = context.directory.policy(Read::Fresh).await else {
         return 0;
     };
-    let (retention, groups) = (Retention::of(&policy), context.store.outbound_groups());
+    let (retention, groups) = (Retention::from_policy(&policy), context.store.outbound_groups());
     let queues = Vec::from_iter(groups.into_iter().map(|group| context.store.outbound(group)));
     // A group that does not answer counts as empty, so the other groups may retain more mail for a while.
     let sizes = join_all(queues.iter().map(size)).await;
     let sizes = Vec::from_iter(sizes.into_iter().map(Result::unwrap_or_default));
-    let bytes_max = retention.bytes.map_or(u64::MAX, |bytes| share(sizes.clone(), bytes));
-    let mut early = 0;
+    let bytes_max = retention
+        .bytes
+        .map_or(u64::MAX, |bytes| fair_share_cap(sizes.clone(), bytes));
+    let mut removed_for_size = 0;
     for (queue, _) in queues
         .iter()
         .zip(sizes)
-        .filter(|(queue, size)| queue.is_led_here() && *size > 0)
+        .filter(|(queue, size)| queue.is_led_locally() && *size > 0)
     {
         let expired = async {
             remove_old(context, queue, retention.duration_ms(), now_ms).await?;
-            remove_surplus(context, queue, bytes_max, &mut early).await
+            remove_surplus(context, queue, bytes_max, &mut removed_for_size).await
         };
         if let Err(error) = expired.await {
             tracing::debug!(group = %queue.group(), %error, "failed to expire undeliverable mail, will retry");
         }
     }
-    early
+    removed_for_size
 }
 
 async fn size(queue: &OutboundQueue) -> Result<u64, StoreError> {
@@ -130,11 +134,11 @@ async fn size(queue: &OutboundQueue) -> Result<u64, StoreError> {
 }
 
 /// Returns the largest per-group or per-target cap that keeps the total of `sizes` within `bytes`.
-fn share(mut sizes: Vec<u64>, mut bytes: u64) -> u64 {
+fn fair_share_cap(mut sizes: Vec<u64>, mut bytes: u64) -> u64 {
     sizes.sort_unstable();
-    for (left, size) in (1..=sizes.len() as u64).rev().zip(sizes) {
-        if size > bytes / left {
-            return bytes / left;
+    for (remaining_count, size) in (1..=sizes.len() as u64).rev().zip(sizes) {
+        if size > bytes / remaining_count {
+            return bytes / remaining_count;
         }
         bytes -= size;
     }
@@ -149,21 +153,21 @@ async fn remove_old(
 ) -> Result<(), StoreError> {
     loop {
         let page = queue.undeliverable(None).await?;
-        let old = page
+        let expired = page
             .iter()
-            .filter(|entry| now_ms.saturating_sub(entry.name.queued_ms) >= retention_ms);
-        let old = Vec::from_iter(old.map(|entry| (entry, entry.select(|_| true))));
+            .filter(|entry| now_ms.saturating_sub(entry.id.queued_ms) >= retention_ms);
+        let expired = Vec::from_iter(expired.map(|entry| (entry, entry.select(|_| true))));
         let removed = remove(
             context,
             queue,
-            &old,
+            &expired,
             (retention_ms, "it was undeliverable, and has expired"),
         )
         .await?;
         if removed.messages == 0 {
             return Ok(());
         }
-        counter!(DROPPED, "reason" => "age").increment(removed.messages);
+        counter!(DROPPED_METRIC, "reason" => "age").increment(removed.messages);
     }
 }
 
@@ -178,25 +182,27 @@ async fn remove_surplus(
         return Ok(());
     }
     let mut sizes = sizes_by_target(queue, bytes_max).await?;
-    let each_max = share(sizes.values().copied().collect(), bytes_max);
+    let target_cap = fair_share_cap(sizes.values().copied().collect(), bytes_max);
     let mut total: u64 = sizes.values().sum();
     let mut page = queue.undeliverable(None).await?;
-    while let Some(last) = page.last().map(|entry| entry.name) {
+    while let Some(last) = page.last().map(|entry| entry.id) {
         let mut surplus = Vec::new();
         for entry in &page {
             let bytes = entry.message.bytes;
             if bytes <= bytes_max {
-                let own = sizes.get_mut(&target(&entry.message));
-                let Some(own) = own.filter(|own| **own > each_max && total > bytes_max) else {
+                let target_bytes = sizes.get_mut(&target(&entry.message));
+                let Some(target_bytes) =
+                    target_bytes.filter(|target_bytes| **target_bytes > target_cap && total > bytes_max)
+                else {
                     continue;
                 };
-                (*own, total) = (own.saturating_sub(bytes), total.saturating_sub(bytes));
+                (*target_bytes, total) = (target_bytes.saturating_sub(bytes), total.saturating_sub(bytes));
             }
             surplus.push((entry, entry.select(|_| true)));
         }
-        let why = "it was undeliverable, and was removed early for the size limit";
-        let removed = remove(context, queue, &surplus, (0, why)).await?;
-        counter!(DROPPED, "reason" => "size").increment(removed.messages);
+        let reason = "it was undeliverable, and was removed early for the size limit";
+        let removed = remove(context, queue, &surplus, (0, reason)).await?;
+        counter!(DROPPED_METRIC, "reason" => "size").increment(removed.messages);
         *count += removed.messages;
         page = queue.undeliverable(Some(last)).await?;
     }
@@ -206,7 +212,7 @@ async fn remove_surplus(
 /// The bytes that each target has in messages of at most `bytes_max`.
 async fn sizes_by_target(queue: &OutboundQueue, bytes_max: u64) -> Result<HashMap<Option<String>, u64>, StoreError> {
     let (mut sizes, mut page) = (HashMap::new(), queue.undeliverable(None).await?);
-    while let Some(last) = page.last().map(|entry| entry.name) {
+    while let Some(last) = page.last().map(|entry| entry.id) {
         for entry in page.into_iter().filter(|entry| entry.message.bytes <= bytes_max) {
             *sizes.entry(target(&entry.message)).or_default() += entry.message.bytes;
         }
@@ -232,12 +238,12 @@ fn describe_metrics() {
         "forwarded messages that this node has kept as undeliverable"
     );
     describe_counter!(
-        DROPPED,
+        DROPPED_METRIC,
         "undeliverable messages that the policy has removed, for their age or for the size limit"
     );
     counter!("holdfast_undeliverable_kept_total").increment(0);
     for reason in ["age", "size"] {
-        counter!(DROPPED, "reason" => reason).increment(0);
+        counter!(DROPPED_METRIC, "reason" => reason).increment(0);
     }
 }
 
@@ -247,9 +253,9 @@ mod tests {
 
     #[test]
     fn only_the_largest_groups_lose_mail() {
-        assert_eq!(share(vec![10, 0, 90], 100), u64::MAX);
-        assert_eq!(share(vec![10, 0, 500], 100), 90);
-        assert_eq!(share(vec![300, 10, 500], 100), 45);
-        assert_eq!(share(Vec::new(), 0), u64::MAX);
+        assert_eq!(fair_share_cap(vec![10, 0, 90], 100), u64::MAX);
+        assert_eq!(fair_share_cap(vec![10, 0, 500], 100), 90);
+        assert_eq!(fair_share_cap(vec![300, 10, 500], 100), 45);
+        assert_eq!(fair_share_cap(Vec::new(), 0), u64::MAX);
     }
 }

@@ -32,7 +32,7 @@ pub struct Retention {
 
 impl Retention {
     /// Reads the policy, with defaults for unset values. A byte limit of 0 means no limit.
-    pub fn of(policy: &Policy) -> Self {
+    pub fn from_policy(policy: &Policy) -> Self {
         let bytes = policy.undeliverable_bytes.unwrap_or(UNDELIVERABLE_BYTES_DEFAULT);
         Self {
             days: policy.undeliverable_days.unwrap_or(UNDELIVERABLE_DAYS_DEFAULT),
@@ -51,13 +51,13 @@ impl Retention {
 pub async fn remove(
     context: &DeliveryContext,
     queue: &OutboundQueue,
-    chosen: &[(&UndeliverableEntry, RecipientSelection)],
-    (kept_ms, why): (u64, &str),
+    selections: &[(&UndeliverableEntry, RecipientSelection)],
+    (min_age_ms, reason): (u64, &str),
 ) -> Result<Removed, StoreError> {
-    let names = Vec::from_iter(chosen.iter().map(|(_, selected)| selected.clone()));
-    let answers = queue.remove_undeliverable(&names, kept_ms).await?;
+    let recipient_selections = Vec::from_iter(selections.iter().map(|(_, selected)| selected.clone()));
+    let answers = queue.remove_undeliverable(&recipient_selections, min_age_ms).await?;
     let mut removed = Removed::default();
-    for ((entry, selected), _) in chosen.iter().zip(answers).filter(|(_, is_removed)| *is_removed) {
+    for ((entry, selected), _) in selections.iter().zip(answers).filter(|(_, is_removed)| *is_removed) {
         removed.messages += 1;
         for to in entry
             .message
@@ -69,7 +69,7 @@ pub async fn remove(
             let outcome = LoggedOutcome::Refused {
                 code: 550,
                 enhanced: Some("5.0.0".to_owned()),
-                text: why.to_owned(),
+                text: reason.to_owned(),
             };
             record(context, &entry.message, to.mailbox.to_string(), outcome);
         }

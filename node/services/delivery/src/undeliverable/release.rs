@@ -8,7 +8,7 @@ use cluster_directory::{Read, ResolveError, Route, Unavailable};
 use mail_message::{delivered_to_field, return_path_field};
 use mail_model::{Host, Mailbox, RecipientDsn, ReversePath};
 use mailstore::StoreError;
-use mailstore::command::{OutgoingTo, RecipientSelection};
+use mailstore::command::{RecipientSelection, RemoteRecipient};
 use mailstore::front::{GeneratedRecipient, OutboundQueue};
 use mailstore::record::{DsnTarget, Forwarded, LocalCopy, OutboundEnvelope, StoredSender, Undeliverable};
 
@@ -58,7 +58,7 @@ impl ReleaseError {
 
 impl Recipients {
     /// Everybody who gets the mail for an address that an administrator has named.
-    pub async fn of(context: &DeliveryContext, text: &str) -> Result<Self, ReleaseError> {
+    pub async fn resolve(context: &DeliveryContext, text: &str) -> Result<Self, ReleaseError> {
         let no_address = || ReleaseError::NoAddress(text.to_owned());
         let mailbox = Mailbox::parse(text).ok_or_else(no_address)?;
         let address = mailbox.address().ok_or_else(no_address)?;
@@ -92,19 +92,23 @@ pub async fn release(
         .cloned()
         .map_or(ReversePath::Null, ReversePath::Mailbox);
     for to in redirect.iter().flat_map(|redirect| &redirect.accounts) {
-        let own = GeneratedRecipient {
+        let local_recipient = GeneratedRecipient {
             account: to.account,
             group: to.group,
             prefix: (return_path_field(&sender) + &delivered_to_field(&to.address)).into_bytes(),
         };
-        let outcome = LoggedOutcome::placed(to.account, &queue.release_to_account(message, own).await?, None);
+        let outcome = LoggedOutcome::placed(
+            to.account,
+            &queue.release_to_account(message, local_recipient).await?,
+            None,
+        );
         record(context, message, to.address.to_string(), outcome);
     }
     if !recipients.is_empty() {
-        let names = Vec::from_iter(recipients.iter().map(|to| to.mailbox.to_string()));
+        let addresses = Vec::from_iter(recipients.iter().map(|to| to.mailbox.to_string()));
         let envelope = envelope(context, message).await?;
         queue.release_to_remote(message, envelope, recipients).await?;
-        for to in names {
+        for to in addresses {
             let (recipient, held, first) = (to.clone(), false, None);
             record(context, message, recipient, LoggedOutcome::Queued { to, held, first });
         }
@@ -119,12 +123,12 @@ fn remote_recipients(
     message: &Undeliverable,
     selected: &RecipientSelection,
     redirect: Option<&Recipients>,
-) -> Vec<OutgoingTo> {
+) -> Vec<RemoteRecipient> {
     let mut failed = message
         .recipients
         .iter()
         .filter(|to| selected.indexes.contains(&to.index));
-    let all: Vec<_> = match redirect {
+    let targets: Vec<_> = match redirect {
         Some(redirect) => redirect.remote.iter().zip(failed.next().into_iter().cycle()).collect(),
         None => failed.map(|to| (&to.mailbox, to)).collect(),
     };
@@ -132,7 +136,7 @@ fn remote_recipients(
         true => LocalCopy::InMailbox,
         false => LocalCopy::Missing,
     };
-    let recipients = all.into_iter().map(|(mailbox, failed)| OutgoingTo {
+    let recipients = targets.into_iter().map(|(mailbox, failed)| RemoteRecipient {
         mailbox: mailbox.clone(),
         dsn: RecipientDsn {
             notify: None,
@@ -165,9 +169,9 @@ async fn envelope(
     };
     envelope.dsn_target = DsnTarget::Unverified(sender.clone());
     if let ReversePath::Mailbox(rewritten) = &message.envelope.sender
-        && let (Host::Domain(ours), true) = (rewritten.host(), rewritten != sender)
+        && let (Host::Domain(local_domain), true) = (rewritten.host(), rewritten != sender)
     {
-        let rewritten = context.relay_policy.rewrite(sender, ours, true).await;
+        let rewritten = context.relay_policy.rewrite(sender, local_domain, true).await;
         (envelope.sender, stored) = rewritten.ok_or(ReleaseError::NoKey)?;
     }
     Ok((envelope, stored))

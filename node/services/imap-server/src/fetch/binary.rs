@@ -14,10 +14,10 @@ use mailstore::StoreError;
 use super::section::{SectionError, partial_range, send_part};
 use crate::decoder::{Checkpoints, Decoder, Part};
 use crate::error::Failure;
-use crate::limits::BINARY_BYTES_KEPT;
+use crate::limits::BINARY_BUFFER_BYTES_MAX;
 use crate::octets::{Octets, slice};
 
-const ENCODINGS: [&[u8]; 5] = [b"7bit", b"8bit", b"binary", b"base64", b"quoted-printable"];
+const KNOWN_ENCODINGS: [&[u8]; 5] = [b"7bit", b"8bit", b"binary", b"base64", b"quoted-printable"];
 
 /// The section that an item requests in decoded form.
 pub(super) fn section_of(item: &FetchItem) -> Option<&Section> {
@@ -30,10 +30,14 @@ pub(super) fn section_of(item: &FetchItem) -> Option<&Section> {
 
 /// Refuses the command if one of its parts cannot be decoded (section 4.3).
 pub(super) fn check_encodings(items: &[FetchItem], structure: Option<&Structure>) -> Result<(), Failure> {
-    let mut written = items
+    let mut encodings = items
         .iter()
         .filter_map(|item| encoding_of(structure?, index_of(section_of(item)?, structure?)?));
-    if written.all(|name| ENCODINGS.iter().any(|known| known.eq_ignore_ascii_case(name))) {
+    if encodings.all(|name| {
+        KNOWN_ENCODINGS
+            .iter()
+            .any(|encoding| encoding.eq_ignore_ascii_case(name))
+    }) {
         return Ok(());
     }
     Err(Failure::no(
@@ -66,8 +70,8 @@ pub(super) async fn size(
         return Ok(0);
     };
     let (mut decoder, mut size) = (Decoder::new(octets, &part, u64::MAX, checkpoints), 0);
-    while let Some((at, decoded)) = decoder.next(u64::MAX).await? {
-        size = at + decoded.len() as u64;
+    while let Some((offset, decoded)) = decoder.next(u64::MAX).await? {
+        size = offset + decoded.len() as u64;
     }
     Ok(size)
 }
@@ -85,9 +89,13 @@ pub(super) async fn write(
         reply.section_nil(&mut channel.out, item);
         return Ok(());
     };
-    let wanted = partial_range(&(0..u64::MAX), item.partial);
-    let counted = MeasuredSection::of(Decoder::new(octets, &part, wanted.start, checkpoints), &wanted).await;
-    let MeasuredSection { len, has_nul, buffered } = counted.map_err(SectionError::BeforeLiteral)?;
+    let requested_range = partial_range(&(0..u64::MAX), item.partial);
+    let measured = MeasuredSection::measure(
+        Decoder::new(octets, &part, requested_range.start, checkpoints),
+        &requested_range,
+    )
+    .await;
+    let MeasuredSection { len, has_nul, buffered } = measured.map_err(SectionError::BeforeLiteral)?;
     if has_nul {
         reply.section_with_nul(&mut channel.out, item, len);
     } else {
@@ -96,19 +104,22 @@ pub(super) async fn write(
     if let Some(buffered) = buffered {
         return Ok(channel.send(&buffered).await?);
     }
-    let (wanted, mut left) = (wanted.start..wanted.start + len, len);
-    let mut decoder = Decoder::new(octets, &part, wanted.start, checkpoints);
-    while left > 0 {
-        let next = decoder.next(wanted.end).await.map_err(SectionError::InLiteral)?;
-        let (mut at, decoded) =
+    let (requested_range, mut remaining) = (requested_range.start..requested_range.start + len, len);
+    let mut decoder = Decoder::new(octets, &part, requested_range.start, checkpoints);
+    while remaining > 0 {
+        let next = decoder
+            .next(requested_range.end)
+            .await
+            .map_err(SectionError::InLiteral)?;
+        let (mut offset, decoded) =
             next.ok_or_else(|| SectionError::InLiteral(StoreError::Inconsistent("a part ended early".to_owned())))?;
-        left -= send_part(channel, &decoded, &mut at, &wanted).await?;
+        remaining -= send_part(channel, &decoded, &mut offset, &requested_range).await?;
     }
     Ok(())
 }
 
 fn part_of(section: &Section, structure: Option<&Structure>, octets: &Octets) -> Option<Part> {
-    let (range, written) = if section.part.is_empty() {
+    let (range, encoding_name) = if section.part.is_empty() {
         (0..octets.len(), None)
     } else {
         let (structure, index) = (structure?, index_of(section, structure?)?);
@@ -121,7 +132,7 @@ fn part_of(section: &Section, structure: Option<&Structure>, octets: &Octets) ->
         body: octets.summary().hot.body,
         path: section.part.iter().map(|number| number.get()).collect(),
         range,
-        encoding: TransferEncoding::of(written),
+        encoding: TransferEncoding::of(encoding_name),
     })
 }
 
@@ -133,14 +144,14 @@ struct MeasuredSection {
 }
 
 impl MeasuredSection {
-    async fn of(mut decoder: Decoder<'_>, wanted: &Range<u64>) -> Result<Self, StoreError> {
+    async fn measure(mut decoder: Decoder<'_>, requested_range: &Range<u64>) -> Result<Self, StoreError> {
         let (mut len, mut has_nul, mut buffered) = (0, false, Some(Vec::new()));
-        while let Some((at, decoded)) = decoder.next(wanted.end).await? {
-            let inside = slice(&decoded, at, wanted);
-            len += inside.len() as u64;
-            has_nul |= inside.contains(&0);
+        while let Some((offset, decoded)) = decoder.next(requested_range.end).await? {
+            let in_range = slice(&decoded, offset, requested_range);
+            len += in_range.len() as u64;
+            has_nul |= in_range.contains(&0);
             match &mut buffered {
-                Some(buffered) if len <= BINARY_BYTES_KEPT as u64 => buffered.extend_from_slice(inside),
+                Some(buffered) if len <= BINARY_BUFFER_BYTES_MAX as u64 => buffered.extend_from_slice(in_range),
                 _ => buffered = None,
             }
         }

@@ -21,8 +21,8 @@ pub(super) fn field_cache(view: &MailboxView, items: &[FetchItem], downgrades: b
     if !section.part.is_empty() || sections.next().is_some() {
         return None;
     }
-    let others = needs_without_sections(items);
-    if others.octets || others.cold_row {
+    let other_needs = needs_without_sections(items);
+    if other_needs.octets || other_needs.cold_row {
         return None;
     }
     let (names, negated) = match &section.text {
@@ -30,19 +30,19 @@ pub(super) fn field_cache(view: &MailboxView, items: &[FetchItem], downgrades: b
         SectionText::HeaderFieldsNot(names) => (names, true),
         _ => return None,
     };
-    let mut choice = vec![u8::from(negated), u8::from(downgrades)];
+    let mut cache_key = vec![u8::from(negated), u8::from(downgrades)];
     for name in names {
-        choice.extend_from_slice(name.as_str().as_bytes());
+        cache_key.extend_from_slice(name.as_str().as_bytes());
         // A colon is a safe separator, because no field name contains one.
-        choice.push(b':');
+        cache_key.push(b':');
     }
-    Some(view.account().field_list(view.mailbox(), &choice))
+    Some(view.account().field_list(view.mailbox(), &cache_key))
 }
 
 fn needs_without_sections(items: &[FetchItem]) -> RequiredData {
-    let mut others = items.to_vec();
-    others.retain(|item| !matches!(item, FetchItem::Section(_)));
-    RequiredData::of(&others)
+    let mut other_items = items.to_vec();
+    other_items.retain(|item| !matches!(item, FetchItem::Section(_)));
+    RequiredData::for_items(&other_items)
 }
 
 impl FetchWriter<'_> {
@@ -50,7 +50,7 @@ impl FetchWriter<'_> {
     pub(super) async fn write_fields(&mut self, mut positions: &[usize], list: &FieldList) -> Result<(), Failure> {
         let needs = needs_without_sections(self.items);
         let view = &self.selected.view;
-        let uid = |at: &usize| view.entries().get(*at).map(|entry| entry.uid);
+        let uid = |position: &usize| view.entries().get(*position).map(|entry| entry.uid);
         while !positions.is_empty() {
             let cached = list.get_leading(positions.iter().map_while(uid));
             let run;

@@ -43,8 +43,8 @@ pub(super) struct RequiredData {
 
 impl RequiredData {
     /// Returns the data that `items` need.
-    pub(super) fn of(items: &[FetchItem]) -> Self {
-        let any = |is: fn(&FetchItem) -> bool| items.iter().any(is);
+    pub(super) fn for_items(items: &[FetchItem]) -> Self {
+        let any = |predicate: fn(&FetchItem) -> bool| items.iter().any(predicate);
         Self {
             row: any(|item| matches!(item, FetchItem::InternalDate | FetchItem::Size | FetchItem::ModSeq)),
             cold_row: any(|item| matches!(item, FetchItem::EmailId | FetchItem::ThreadId | FetchItem::SaveDate)),
@@ -67,7 +67,7 @@ impl RequiredData {
     }
 
     /// Whether the stored structure is needed.
-    pub(super) fn structure(self) -> bool {
+    pub(super) fn needs_structure(self) -> bool {
         self.envelope || self.parts
     }
 }
@@ -116,7 +116,7 @@ impl<'a> MessageData<'a> {
             structure: None,
             fields: None,
         };
-        if needs.structure() {
+        if needs.needs_structure() {
             let row = account.structure(summary).await?;
             if needs.envelope {
                 // The envelope is about as long as the row, so this avoids reallocation.
@@ -126,8 +126,8 @@ impl<'a> MessageData<'a> {
             if needs.parts {
                 let mut row = StructureRow::decode(&row)?;
                 if needs.encodings && row.may_lack_encoding() {
-                    let again = Box::pin(account.read_structure(summary.hot.body, StructureReader::new()));
-                    row = StructureRow::decode(&again.await?)?;
+                    let reparsed = Box::pin(account.read_structure(summary.hot.body, StructureReader::new()));
+                    row = StructureRow::decode(&reparsed.await?)?;
                 }
                 data.structure = Some(row.structure);
             }
@@ -172,7 +172,7 @@ fn write_item_without_body(
         (FetchItem::EmailId, Some(MessageData { cold: Some(cold), .. }), _) => reply.email_id(out, cold.email),
         (FetchItem::ThreadId, Some(MessageData { cold: Some(cold), .. }), _) => reply.thread_id(out, cold.thread),
         (FetchItem::SaveDate, Some(MessageData { cold: Some(cold), .. }), _) => {
-            reply.save_date(out, selected.zone.date_of(cold.saved_ms))
+            reply.save_date(out, selected.zone.internal_date(cold.saved_ms))
         }
         (FetchItem::Envelope, Some(data), _) => reply.envelope(out, &data.envelope),
         (FetchItem::Body, _, Some(structure)) => {
@@ -209,13 +209,13 @@ pub(super) async fn write(
     let mut data = MessageData::read_for(selected, items, octets.summary(), needs).await?;
     data.cold = Some(octets.cold_row());
     binary::check_encodings(items, data.structure.as_ref())?;
-    let (mark, sent) = (channel.out.len(), channel.sent());
+    let (response_start, bytes_sent_before) = (channel.out.len(), channel.bytes_sent());
     match write_items(channel, selected, position, items, &data, octets, caches).await {
         Ok(()) => Ok(()),
-        Err(SectionError::Gone(gone)) => Err(gone.into()),
+        Err(SectionError::Disconnected(disconnected)) => Err(disconnected.into()),
         Err(SectionError::BeforeLiteral(error)) => {
-            if channel.sent() == sent {
-                channel.out.truncate(mark);
+            if channel.bytes_sent() == bytes_sent_before {
+                channel.out.truncate(response_start);
             }
             Err(error.into())
         }
@@ -237,7 +237,7 @@ async fn write_items(
     caches: Caches<'_>,
 ) -> Result<(), SectionError> {
     let mut reply = FetchReply::begin(&mut channel.out, seq_at(position));
-    let (structure, sent, mut failure) = (data.structure.as_ref(), channel.sent(), None);
+    let (structure, bytes_sent_before, mut failure) = (data.structure.as_ref(), channel.bytes_sent(), None);
     for item in items {
         // Boxed, so that the decoders do not enlarge the future of an ordinary FETCH.
         let written = match item {
@@ -269,7 +269,9 @@ async fn write_items(
             }
         };
         match written {
-            Err(SectionError::BeforeLiteral(error)) if channel.sent() != sent => failure = Some(error),
+            Err(SectionError::BeforeLiteral(error)) if channel.bytes_sent() != bytes_sent_before => {
+                failure = Some(error)
+            }
             written => written?,
         }
     }
@@ -303,14 +305,14 @@ mod tests {
             .id;
         let mut summary = account.summaries(inbox, &[Uid::MIN], true).await.unwrap().0.remove(0);
         let stored = summary.structure.as_mut().unwrap();
-        let mut old = StructureRow::decode(&stored.bytes).unwrap();
-        (old.parser_version, old.structure.parts[0].mime.encoding) = (3, None);
-        stored.bytes = old.encode();
-        let known = MessageData::read(&account, &summary, RequiredData::of(&[FetchItem::BodyStructure]))
+        let mut old_row = StructureRow::decode(&stored.bytes).unwrap();
+        (old_row.parser_version, old_row.structure.parts[0].mime.encoding) = (3, None);
+        stored.bytes = old_row.encode();
+        let data = MessageData::read(&account, &summary, RequiredData::for_items(&[FetchItem::BodyStructure]))
             .await
             .unwrap();
         assert_eq!(
-            known.structure.unwrap().parts[0].mime.encoding.as_deref(),
+            data.structure.unwrap().parts[0].mime.encoding.as_deref(),
             Some(&b"base64"[..])
         );
     }

@@ -25,7 +25,7 @@ mod rev2;
 mod section;
 
 use crate::decoder::Checkpoints;
-use mailbox::limits::MESSAGES_PER_TURN;
+use mailbox::limits::MESSAGES_PER_YIELD;
 use std::collections::VecDeque;
 use std::slice;
 
@@ -47,8 +47,8 @@ use message::{Caches, MessageData, RequiredData};
 
 use super::error::Failure;
 use super::limits::BATCH_BYTES;
+use super::limits::BATCH_CONCURRENCY;
 use super::limits::BATCH_MESSAGES;
-use super::limits::BATCHES_AT_ONCE;
 use super::limits::MESSAGES_READ_AHEAD;
 use super::outcome::{CommandResult, Done, DoneCode};
 use super::selected::{Selected, UpdateMode};
@@ -66,27 +66,27 @@ pub(super) struct FetchOutcome {
     /// Some messages are permanently gone.
     has_expunged: bool,
     /// Some messages have no intact copy. The others are still sent.
-    damaged: bool,
+    has_damaged: bool,
 }
 
 impl Session {
     pub(super) async fn fetch(&mut self, mut command: Fetch) -> CommandResult {
         require_uid(&mut command);
         let positions = self.requested_positions(&command).await?;
-        let sent = self.send_fetch_responses(&command.items, &positions).await?;
+        let outcome = self.send_fetch_responses(&command.items, &positions).await?;
         if command.sets_seen() && self.selected()?.is_writable() {
-            self.set_seen(&sent.unseen, UpdateMode::during(command.numbering))
+            self.set_seen(&outcome.unseen, UpdateMode::during(command.numbering))
                 .await?;
         }
-        if sent.damaged {
+        if outcome.has_damaged {
             let text = "some of the messages are damaged, the administrator has been told";
             return Err(Failure::no(Code::Corruption, text));
         }
-        if sent.has_expunged {
+        if outcome.has_expunged {
             return Err(Failure::no(Code::ExpungeIssued, "some of the messages were expunged"));
         }
-        if !sent.downgraded.is_empty() {
-            return Ok(Done::with(DoneCode::Downgraded(sent.downgraded), "that is all"));
+        if !outcome.downgraded.is_empty() {
+            return Ok(Done::with_code(DoneCode::Downgraded(outcome.downgraded), "that is all"));
         }
         Ok(Done::new("that is all"))
     }
@@ -96,7 +96,7 @@ impl Session {
         let selected = self.selected()?;
         let mut positions = selected.positions(command.numbering, &command.set)?;
         if let Some(window) = command.window {
-            positions = window.of(&positions).to_vec();
+            positions = window.slice(&positions).to_vec();
         }
         if let Some(since) = command.changed_since {
             // For VANISHED, `*` also covers UIDs that were expunged from the end of the mailbox.
@@ -107,7 +107,11 @@ impl Session {
             };
             let changed = Box::pin(self.changed_since(since, command.vanished.then_some(&requested))).await?;
             let entries = self.selected()?.view.entries();
-            positions.retain(|at| entries.get(*at).is_some_and(|entry| changed.contains(entry.uid.get())));
+            positions.retain(|position| {
+                entries
+                    .get(*position)
+                    .is_some_and(|entry| changed.contains(entry.uid.get()))
+            });
         }
         Ok(positions)
     }
@@ -121,18 +125,18 @@ impl Session {
         let selected = self.selected.as_ref().ok_or(Failure::NOT_SELECTED)?;
         let downgrades = self.machine.encoding() == Encoding::Ascii;
         let field_list = fields::field_cache(&selected.view, items, downgrades);
-        let mut answers = FetchWriter {
+        let mut writer = FetchWriter {
             channel: &mut self.channel,
             selected,
             items,
-            needs: RequiredData::of(items),
+            needs: RequiredData::for_items(items),
             field_list: field_list.as_ref(),
             checkpoints: &mut self.checkpoints,
             downgrades,
-            sent: FetchOutcome::default(),
+            outcome: FetchOutcome::default(),
         };
-        answers.write(positions).await?;
-        Ok(answers.sent)
+        writer.write(positions).await?;
+        Ok(writer.outcome)
     }
 
     async fn set_seen(&mut self, uids: &[Uid], update_mode: UpdateMode) -> Result<(), Failure> {
@@ -162,7 +166,7 @@ struct FetchWriter<'a> {
     checkpoints: &'a mut Checkpoints,
     /// Whether to send downgraded messages, because the client expects ASCII in headers.
     downgrades: bool,
-    sent: FetchOutcome,
+    outcome: FetchOutcome,
 }
 
 impl FetchWriter<'_> {
@@ -173,7 +177,7 @@ impl FetchWriter<'_> {
             self.write_messages(positions).await
         } else if self.needs.cold_row {
             Box::pin(self.write_cold_rows(positions)).await
-        } else if self.needs.row || self.needs.structure() {
+        } else if self.needs.row || self.needs.needs_structure() {
             self.write_rows(positions, self.needs, &[]).await
         } else {
             self.write_from_view(positions).await
@@ -181,13 +185,13 @@ impl FetchWriter<'_> {
     }
 
     async fn write_from_view(&mut self, positions: &[usize]) -> Result<(), Failure> {
-        for chunk in positions.chunks(MESSAGES_PER_TURN) {
+        for chunk in positions.chunks(MESSAGES_PER_YIELD) {
             self.channel.check()?;
-            for at in chunk {
-                message::write_without_body(self.selected, &mut self.channel.out, *at, self.items, None);
+            for position in chunk {
+                message::write_without_body(self.selected, &mut self.channel.out, *position, self.items, None);
                 self.channel.flush_if_full().await?;
             }
-            if chunk.len() == MESSAGES_PER_TURN {
+            if chunk.len() == MESSAGES_PER_YIELD {
                 tokio::task::yield_now().await;
             }
         }
@@ -196,7 +200,7 @@ impl FetchWriter<'_> {
 
     /// `cached` has the header fields for each position, or is empty if the command has no section.
     async fn write_rows(&mut self, positions: &[usize], needs: RequiredData, cached: &[Fields]) -> Result<(), Failure> {
-        let (structure, mut cached) = (needs.structure(), cached.iter());
+        let (structure, mut cached) = (needs.needs_structure(), cached.iter());
         let mut pages = Pages::new(&self.selected.view, positions);
         let mut page = pages.summaries(structure).await.map_err(Failure::from_selected_error)?;
         while !page.is_empty() {
@@ -215,14 +219,14 @@ impl FetchWriter<'_> {
         let mut pages = Pages::new(&self.selected.view, positions);
         while !pages.is_done() {
             let page = pages
-                .details(self.needs.structure())
+                .details(self.needs.needs_structure())
                 .await
                 .map_err(Failure::from_selected_error)?
                 .into_iter();
             let (page, cold): (Vec<_>, Vec<_>) = page
-                .map(|(at, details)| {
+                .map(|(position, details)| {
                     let (summary, cold) = details.map(|details| (details.summary, details.cold)).unzip();
-                    ((at, summary), cold)
+                    ((position, summary), cold)
                 })
                 .unzip();
             self.write_page(page, self.needs, &mut [].iter(), &cold).await?;
@@ -238,42 +242,42 @@ impl FetchWriter<'_> {
         cached: &mut slice::Iter<'_, Fields>,
         cold: &[Option<ColdRow>],
     ) -> Result<(), Failure> {
-        for (nth, (at, summary)) in page.into_iter().enumerate() {
+        for (index, (position, summary)) in page.into_iter().enumerate() {
             // A slow client takes long to read a page.
             self.channel.check()?;
             let cached = cached.next();
             let Some(mut summary) = summary else {
-                self.sent.has_expunged = true;
+                self.outcome.has_expunged = true;
                 continue;
             };
-            let fields = cached.and_then(|cached| cached.checked(&summary));
+            let fields = cached.and_then(|cached| cached.verified_bytes(&summary));
             if cached.is_some() && fields.is_none() {
                 tracing::warn!("cached header fields failed verification, reading them again");
-                Box::pin(self.write_messages(&[at])).await?;
+                Box::pin(self.write_messages(&[position])).await?;
                 continue;
             }
             if self.downgrades && summary.hot.has_downgrade {
-                match downgraded(&self.selected.view, summary.uid).await {
+                match read_downgraded(&self.selected.view, summary.uid).await {
                     Ok(details) => summary = details.summary,
                     Err(error) => {
-                        self.skip_message(at, error).await?;
+                        self.skip_message(position, error).await?;
                         continue;
                     }
                 }
-                self.sent.downgraded.push(summary.uid);
+                self.outcome.downgraded.push(summary.uid);
             }
             match MessageData::read_for(self.selected, self.items, &summary, needs).await {
                 Ok(mut data) => {
                     data.fields = fields;
-                    data.cold = cold.get(nth).and_then(Option::as_ref);
+                    data.cold = cold.get(index).and_then(Option::as_ref);
                     let items = self.items;
-                    message::write_without_body(self.selected, &mut self.channel.out, at, items, Some(&data));
+                    message::write_without_body(self.selected, &mut self.channel.out, position, items, Some(&data));
                     if fields.is_some() {
-                        self.note_sent(at);
+                        self.record_sent(position);
                     }
                     self.channel.flush_if_full().await?;
                 }
-                Err(error) => self.skip_message(at, error).await?,
+                Err(error) => self.skip_message(position, error).await?,
             }
         }
         Ok(())
@@ -284,7 +288,7 @@ impl FetchWriter<'_> {
             pages: Pages::new(&self.selected.view, positions),
             view: &self.selected.view,
             downgrades: self.downgrades,
-            structure: self.needs.structure(),
+            needs_structure: self.needs.needs_structure(),
             batches: VecDeque::new(),
         };
         let mut messages = reader.next().await?;
@@ -298,28 +302,37 @@ impl FetchWriter<'_> {
     }
 
     async fn write_batch(&mut self, messages: Vec<Message>) -> Result<(), Failure> {
-        for (at, octets) in messages {
+        for (position, octets) in messages {
             self.channel.check()?;
             let written = match octets {
                 Ok(octets) => {
                     if self.downgrades && octets.summary().hot.has_downgrade {
-                        self.sent.downgraded.push(octets.summary().uid);
+                        self.outcome.downgraded.push(octets.summary().uid);
                     }
                     let items = self.items;
                     let caches = Caches {
                         fields: self.field_list,
                         checkpoints: self.checkpoints,
                     };
-                    message::write(self.channel, self.selected, at, items, self.needs, &octets, caches).await
+                    message::write(
+                        self.channel,
+                        self.selected,
+                        position,
+                        items,
+                        self.needs,
+                        &octets,
+                        caches,
+                    )
+                    .await
                 }
                 Err(error) => Err(error.into()),
             };
             match written {
                 Ok(()) => {
-                    self.note_sent(at);
+                    self.record_sent(position);
                     self.channel.flush_if_full().await?;
                 }
-                Err(Failure::Store(error)) => self.skip_message(at, error).await?,
+                Err(Failure::Store(error)) => self.skip_message(position, error).await?,
                 Err(failure) => return Err(failure),
             }
         }
@@ -327,19 +340,19 @@ impl FetchWriter<'_> {
     }
 
     /// Records that a section of this message was sent.
-    fn note_sent(&mut self, at: usize) {
-        let entry = self.selected.view.entries().get(at);
+    fn record_sent(&mut self, position: usize) {
+        let entry = self.selected.view.entries().get(position);
         let unseen = entry.filter(|entry| !entry.flags.contains(SystemFlags::SEEN));
-        self.sent.unseen.extend(unseen.map(|entry| entry.uid));
+        self.outcome.unseen.extend(unseen.map(|entry| entry.uid));
     }
 
     /// Skips a message that is expunged or unreadable. Returns any other error.
-    async fn skip_message(&mut self, at: usize, error: StoreError) -> Result<(), Failure> {
+    async fn skip_message(&mut self, position: usize, error: StoreError) -> Result<(), Failure> {
         match error {
-            StoreError::Expunged => self.sent.has_expunged = true,
+            StoreError::Expunged => self.outcome.has_expunged = true,
             error if error.is_unreadable() => {
-                Box::pin(unreadable::report(self.channel, &self.selected.view, at, &error)).await?;
-                self.sent.damaged = true;
+                Box::pin(unreadable::report(self.channel, &self.selected.view, position, &error)).await?;
+                self.outcome.has_damaged = true;
             }
             error => return Err(error.into()),
         }
@@ -355,7 +368,7 @@ struct Reader<'a> {
     pages: Pages<'a>,
     view: &'a MailboxView,
     downgrades: bool,
-    structure: bool,
+    needs_structure: bool,
     /// The unread batches of the last page.
     batches: VecDeque<Page<Details>>,
 }
@@ -366,12 +379,12 @@ impl Reader<'_> {
         if self.batches.is_empty() && !self.pages.is_done() {
             self.batches = batches(
                 self.pages
-                    .details(self.structure)
+                    .details(self.needs_structure)
                     .await
                     .map_err(Failure::from_selected_error)?,
             );
         }
-        let count = self.batches.len().min(BATCHES_AT_ONCE);
+        let count = self.batches.len().min(BATCH_CONCURRENCY);
         let loads = self
             .batches
             .drain(..count)
@@ -384,15 +397,15 @@ impl Reader<'_> {
 fn batches(page: Page<Details>) -> VecDeque<Page<Details>> {
     let mut batches: VecDeque<Page<Details>> = VecDeque::new();
     let mut bytes_left = 0;
-    for (at, details) in page {
+    for (position, details) in page {
         let size = details.as_ref().map_or(0, |details| details.body.facts.size);
         match batches
             .back_mut()
             .filter(|batch| size <= bytes_left && batch.len() < BATCH_MESSAGES)
         {
-            Some(batch) => batch.push((at, details)),
+            Some(batch) => batch.push((position, details)),
             None => {
-                batches.push_back(vec![(at, details)]);
+                batches.push_back(vec![(position, details)]);
                 bytes_left = BATCH_BYTES;
             }
         }
@@ -402,28 +415,28 @@ fn batches(page: Page<Details>) -> VecDeque<Page<Details>> {
 }
 
 /// Reads the details of a message's downgraded form. Boxed to keep the future small for other messages.
-async fn downgraded(view: &MailboxView, uid: Uid) -> Result<Details, StoreError> {
+async fn read_downgraded(view: &MailboxView, uid: Uid) -> Result<Details, StoreError> {
     Box::pin(view.account().downgraded(view.mailbox(), uid)).await
 }
 
 async fn load(view: &MailboxView, batch: Page<Details>, downgrades: bool) -> Vec<Message> {
     let account = view.account();
-    let listed: Vec<&Details> = batch.iter().filter_map(|(_, details)| details.as_ref()).collect();
-    let bodies = if listed.len() > 1 {
-        account.read_bodies(&listed).await
+    let existing: Vec<&Details> = batch.iter().filter_map(|(_, details)| details.as_ref()).collect();
+    let bodies = if existing.len() > 1 {
+        account.read_bodies(&existing).await
     } else {
         Vec::new()
     };
-    let all_in_memory = listed.len() > 1 && bodies.iter().all(Option::is_some);
+    let all_in_memory = existing.len() > 1 && bodies.iter().all(Option::is_some);
     let mut bodies = bodies.into_iter();
-    let loads = batch.into_iter().map(|(at, details)| {
+    let loads = batch.into_iter().map(|(position, details)| {
         let body = details.as_ref().and_then(|_| bodies.next().flatten());
-        (at, details, body)
+        (position, details, body)
     });
-    let load = |(at, details, body): (_, Option<Details>, _)| async move {
+    let load = |(position, details, body): (_, Option<Details>, _)| async move {
         let octets = match details {
             Some(details) if downgrades && details.summary.hot.has_downgrade => {
-                match downgraded(view, details.summary.uid).await {
+                match read_downgraded(view, details.summary.uid).await {
                     Ok(details) => Octets::load(account.clone(), details, None).await,
                     Err(error) => Err(error),
                 }
@@ -431,7 +444,7 @@ async fn load(view: &MailboxView, batch: Page<Details>, downgrades: bool) -> Vec
             Some(details) => Octets::load(account.clone(), details, body).await,
             None => Err(StoreError::Expunged),
         };
-        (at, octets)
+        (position, octets)
     };
     if !all_in_memory {
         let loads: Vec<_> = loads.collect();

@@ -15,15 +15,15 @@ pub(super) async fn adapt(
     body: LogIndex,
     items: &[FetchItem],
 ) -> Result<(), StoreError> {
-    let shows_all = items.contains(&FetchItem::Body) || items.contains(&FetchItem::BodyStructure);
+    let wants_whole_structure = items.contains(&FetchItem::Body) || items.contains(&FetchItem::BodyStructure);
     let has_global = structure.parts.iter().any(|part| part.mime.is_global_message());
     let mut sections = items.iter().filter_map(section_of);
-    if has_global && (shows_all || sections.any(|section| may_be_inside_global(structure, section))) {
+    if has_global && (wants_whole_structure || sections.any(|section| may_be_inside_global(structure, section))) {
         // Boxed to keep the future small for other messages.
         let row = Box::pin(account.read_structure(body, StructureReader::with_global_messages())).await?;
         *structure = StructureRow::decode(&row)?.structure;
     }
-    if shows_all {
+    if wants_whole_structure {
         structure.decode_params();
     }
     Ok(())
@@ -39,10 +39,16 @@ fn section_of(item: &FetchItem) -> Option<&Section> {
 
 fn may_be_inside_global(stored: &Structure, section: &Section) -> bool {
     let path: Vec<u32> = section.part.iter().map(|number| number.get()).collect();
-    let names_inside = !matches!(section.text, SectionText::Whole | SectionText::Mime);
+    let refers_to_content = !matches!(section.text, SectionText::Whole | SectionText::Mime);
     match stored.part_at(&path) {
         None => true,
         Some(None) => false,
-        Some(Some(at)) => names_inside && stored.parts.get(at).is_some_and(|part| part.mime.is_global_message()),
+        Some(Some(index)) => {
+            refers_to_content
+                && stored
+                    .parts
+                    .get(index)
+                    .is_some_and(|part| part.mime.is_global_message())
+        }
     }
 }

@@ -14,14 +14,14 @@ use mail_session::channel::{Channel, Disconnected};
 use mailstore::StoreError;
 use mailstore::front::FieldList;
 
-use crate::limits::FILTERED_BYTES_KEPT;
+use crate::limits::FILTERED_BUFFER_BYTES_MAX;
 use crate::octets::{Chunks, Octets, slice};
 
 /// Why a section was not written.
 #[derive(Debug)]
 pub(super) enum SectionError {
     /// The client has disconnected.
-    Gone(Disconnected),
+    Disconnected(Disconnected),
     /// A read failed before the literal's length was written.
     BeforeLiteral(StoreError),
     /// A read failed inside the literal, so the reply is broken.
@@ -29,8 +29,8 @@ pub(super) enum SectionError {
 }
 
 impl From<Disconnected> for SectionError {
-    fn from(gone: Disconnected) -> Self {
-        Self::Gone(gone)
+    fn from(disconnected: Disconnected) -> Self {
+        Self::Disconnected(disconnected)
     }
 }
 
@@ -55,13 +55,13 @@ pub(super) async fn write(
             send(channel, &mut chunks).await
         }
         Some(SectionBytes::Filtered { header, filter }) => {
-            let counted = Filtered::count(octets, header.clone(), filter)
+            let filtered = FilteredHeader::count(octets, header.clone(), filter)
                 .await
                 .map_err(SectionError::BeforeLiteral)?;
-            let part = partial_range(&(0..counted.len), item.partial);
-            let part = part.start.min(counted.len)..part.end.min(counted.len);
+            let part = partial_range(&(0..filtered.len), item.partial);
+            let part = part.start.min(filtered.len)..part.end.min(filtered.len);
             reply.section(&mut channel.out, item, part.end - part.start);
-            if let Some(buffered) = counted.buffered {
+            if let Some(buffered) = filtered.buffered {
                 if let Some(list) = list {
                     list.insert(octets.summary(), &buffered);
                 }
@@ -107,7 +107,7 @@ fn locate(item: &SectionItem, structure: Option<&Structure>, octets: &Octets) ->
 /// The part of `range` that the client asks for, clamped to its end.
 pub(super) fn partial_range(range: &Range<u64>, partial: Option<Partial>) -> Range<u64> {
     let Some(partial) = partial else { return range.clone() };
-    let from = range.start.saturating_add(partial.first).min(range.end);
+    let from = range.start.saturating_add(partial.offset).min(range.end);
     let to = from.saturating_add(partial.len.get()).min(range.end);
     from..to
 }
@@ -127,29 +127,29 @@ async fn send(channel: &mut Channel, chunks: &mut Chunks) -> Result<(), SectionE
 }
 
 /// The filtered header: its length, and its octets unless it is large.
-struct Filtered {
+struct FilteredHeader {
     len: u64,
     buffered: Option<Vec<u8>>,
 }
 
-impl Filtered {
+impl FilteredHeader {
     async fn count(octets: &Octets, header: Range<u64>, mut filter: HeaderFilter) -> Result<Self, StoreError> {
-        let mut counted = Self {
+        let mut result = Self {
             len: 0,
             buffered: Some(Vec::new()),
         };
         let mut chunks = octets.open(header);
         while let Some(chunk) = chunks.next().await? {
-            filter.push(&chunk, &mut |passed| counted.append(passed));
+            filter.push(&chunk, &mut |output| result.append(output));
         }
-        filter.finish(&mut |passed| counted.append(passed));
-        Ok(counted)
+        filter.finish(&mut |output| result.append(output));
+        Ok(result)
     }
 
-    fn append(&mut self, passed: &[u8]) {
-        self.len += passed.len() as u64;
+    fn append(&mut self, output: &[u8]) {
+        self.len += output.len() as u64;
         match &mut self.buffered {
-            Some(buffered) if self.len <= FILTERED_BYTES_KEPT as u64 => buffered.extend_from_slice(passed),
+            Some(buffered) if self.len <= FILTERED_BUFFER_BYTES_MAX as u64 => buffered.extend_from_slice(output),
             _ => self.buffered = None,
         }
     }
@@ -164,15 +164,15 @@ async fn send_filtered(
     part: Range<u64>,
 ) -> Result<(), SectionError> {
     let mut chunks = octets.open(header);
-    let (mut at, mut sent) = (0, 0);
-    let mut passed = Vec::new();
+    let (mut offset, mut sent) = (0, 0);
+    let mut output = Vec::new();
     while let Some(chunk) = chunks.next().await.map_err(SectionError::InLiteral)? {
-        filter.push(&chunk, &mut |octets| passed.extend_from_slice(octets));
-        sent += send_part(channel, &passed, &mut at, &part).await?;
-        passed.clear();
+        filter.push(&chunk, &mut |octets| output.extend_from_slice(octets));
+        sent += send_part(channel, &output, &mut offset, &part).await?;
+        output.clear();
     }
-    filter.finish(&mut |octets| passed.extend_from_slice(octets));
-    sent += send_part(channel, &passed, &mut at, &part).await?;
+    filter.finish(&mut |octets| output.extend_from_slice(octets));
+    sent += send_part(channel, &output, &mut offset, &part).await?;
     if sent == part.end - part.start {
         Ok(())
     } else {
@@ -185,12 +185,12 @@ async fn send_filtered(
 /// Sends the bytes of `bytes` that lie in the range `part`, and advances `offset`. `bytes` begins at `offset`.
 pub(super) async fn send_part(
     channel: &mut Channel,
-    passed: &[u8],
-    at: &mut u64,
+    bytes: &[u8],
+    offset: &mut u64,
     part: &Range<u64>,
 ) -> Result<u64, Disconnected> {
-    let octets = slice(passed, *at, part);
-    *at += passed.len() as u64;
+    let octets = slice(bytes, *offset, part);
+    *offset += bytes.len() as u64;
     channel.send(octets).await?;
     Ok(octets.len() as u64)
 }
@@ -203,7 +203,7 @@ mod tests {
 
     fn partial(first: u64, len: u64) -> Option<Partial> {
         let len = NonZeroU64::new(len).unwrap();
-        Some(Partial { first, len })
+        Some(Partial { offset: first, len })
     }
 
     #[test]

@@ -18,32 +18,39 @@ use mailstore::front::Freshness;
 use super::error::Failure;
 use super::limits::NOTIFIED_MESSAGES_MAX;
 use super::outcome::{CommandResult, Done};
-use super::selected::{Tracking, UpdateMode};
+use super::selected::{ChangeTracking, UpdateMode};
 use super::session::Session;
-use crate::subscription::{NotifyState, Watched};
+use crate::subscription::{AccountWatchState, NotifyState};
 
 impl Session {
     pub(super) async fn notify(&mut self, request: Notify) -> CommandResult {
-        let metadata = self.offers_metadata();
+        let offers_metadata = self.offers_metadata();
         if request.has_unknown_event {
             return Err(Failure::no(
-                Code::BadEvent { metadata },
+                Code::BadEvent {
+                    metadata: offers_metadata,
+                },
                 "only these events are known here",
             ));
         }
-        if request.wants_metadata() && !metadata {
+        if request.wants_metadata() && !offers_metadata {
             let text = "events of METADATA need an upgrade of the server: holdfast upgrade finish";
-            return Err(Failure::no(Code::BadEvent { metadata }, text));
+            return Err(Failure::no(
+                Code::BadEvent {
+                    metadata: offers_metadata,
+                },
+                text,
+            ));
         }
         let mut watched = None;
-        if request.wants_others() {
+        if request.wants_other_mailboxes() {
             let watch = self.account()?.watch(request.wants_metadata()).await?;
             // The new watch starts before the old one ends, so no event is lost.
             self.report_watched(Freshness::Latest).await?;
             if request.status {
                 self.report_initial_status(&request, &watch).await?;
             }
-            watched = Some(Watched::new(watch));
+            watched = Some(AccountWatchState::new(watch));
         }
         if let Some(selected) = &mut self.selected {
             selected.always_sends_uid = true;
@@ -60,10 +67,7 @@ impl Session {
 
     /// Whether notifications are pending that no feed will announce.
     pub(super) fn has_pending_notifications(&self) -> bool {
-        let watched = self
-            .notify_state
-            .as_ref()
-            .and_then(|notifying| notifying.watched.as_ref());
+        let watched = self.notify_state.as_ref().and_then(|state| state.watched.as_ref());
         self.has_unfetched() || watched.is_some_and(|watched| watched.has_pending(self.selected_id()))
     }
 
@@ -83,16 +87,16 @@ impl Session {
 
     /// Sends the items of each new message that is not in `added_uids` (section 5.2). No item sets `\Seen`, because the user has
     /// not read the message.
-    pub(super) async fn fetch_new(&mut self, own: &[Uid]) -> Result<(), Failure> {
+    pub(super) async fn fetch_new(&mut self, added_uids: &[Uid]) -> Result<(), Failure> {
         let selected = self.selected()?;
         let (entries, uid_next) = (selected.view.entries(), selected.view.uid_next());
-        let is_foreign = |at: &usize| {
+        let is_from_other_session = |position: &usize| {
             entries
-                .get(*at)
-                .is_some_and(|entry| own.binary_search(&entry.uid).is_err())
+                .get(*position)
+                .is_some_and(|entry| added_uids.binary_search(&entry.uid).is_err())
         };
         let positions: Vec<_> = (entries.count_below(selected.unfetched_from)..entries.len())
-            .filter(is_foreign)
+            .filter(is_from_other_session)
             .collect();
         if positions.len() > NOTIFIED_MESSAGES_MAX {
             self.notify_state = Some(Box::default());
@@ -109,7 +113,10 @@ impl Session {
         if !items.contains(&FetchItem::Uid) {
             items.insert(0, FetchItem::Uid);
         }
-        if self.tracking != Tracking::Off && items.contains(&FetchItem::Flags) && !items.contains(&FetchItem::ModSeq) {
+        if self.tracking != ChangeTracking::Off
+            && items.contains(&FetchItem::Flags)
+            && !items.contains(&FetchItem::ModSeq)
+        {
             items.push(FetchItem::ModSeq);
         }
         let sent = self.send_fetch_responses(&items, &positions).await;

@@ -11,11 +11,11 @@ use mailstore::query::{MailboxInfo, MailboxList};
 
 use super::super::error::Failure;
 use super::super::list::write_listing;
-use super::super::selected::Tracking;
+use super::super::selected::ChangeTracking;
 use super::super::session::Session;
-use crate::subscription::{Own, Watched};
+use crate::subscription::{AccountWatchState, OwnChange};
 
-impl Own {
+impl OwnChange {
     fn of(command: &Command) -> Option<Self> {
         Some(match command {
             Command::Create(..) | Command::Delete(_) | Command::Rename(_) => Self::Names,
@@ -29,16 +29,16 @@ impl Own {
     fn explains(&self, change: &Change, list: &MailboxList) -> bool {
         match (self, change) {
             (Self::Names, Change::Name(_) | Change::Renamed { .. } | Change::Messages { before: None, .. }) => true,
-            (Self::Subscription(own, is_subscribed), Change::Subscription(name)) => {
-                own == name && list.is_subscribed(name.as_str()) == *is_subscribed
+            (Self::Subscription(own_name, is_subscribed), Change::Subscription(name)) => {
+                own_name == name && list.is_subscribed(name.as_str()) == *is_subscribed
             }
-            (Self::Entries(own), Change::Entries { mailbox, .. }) => own == mailbox,
+            (Self::Entries(own_name), Change::Entries { mailbox, .. }) => own_name == mailbox,
             _ => false,
         }
     }
 }
 
-impl Watched {
+impl AccountWatchState {
     pub(super) fn new(watch: AccountWatch) -> Self {
         Self {
             watch,
@@ -48,10 +48,10 @@ impl Watched {
     }
 
     pub(super) fn has_pending(&self, selected: Option<MailboxId>) -> bool {
-        self.own_change.is_some() || self.has_left(selected)
+        self.own_change.is_some() || self.has_deselected_deferred_mailbox(selected)
     }
 
-    fn has_left(&self, selected: Option<MailboxId>) -> bool {
+    fn has_deselected_deferred_mailbox(&self, selected: Option<MailboxId>) -> bool {
         self.deferred_status
             .as_ref()
             .is_some_and(|(id, _)| Some(*id) != selected)
@@ -64,15 +64,15 @@ impl Session {
     }
 
     /// The change that a command is about to make, if the watch will see it.
-    pub(in super::super) fn expected_change(&mut self, command: &Command) -> Option<(Own, ModSeq)> {
+    pub(in super::super) fn expected_change(&mut self, command: &Command) -> Option<(OwnChange, ModSeq)> {
         let watch = self.notify_state.as_mut()?.watch()?;
-        Own::of(command).zip(watch.idle_modseq())
+        OwnChange::of(command).zip(watch.idle_modseq())
     }
 
     /// Records that the command has made the change that [`Self::expected_change`] returned.
-    pub(in super::super) fn record_own_change(&mut self, own: (Own, ModSeq)) {
+    pub(in super::super) fn record_own_change(&mut self, own_change: (OwnChange, ModSeq)) {
         if let Some(watched) = self.notify_state.as_mut().and_then(|it| it.watched.as_mut()) {
-            watched.own_change = Some(own);
+            watched.own_change = Some(own_change);
         }
     }
 
@@ -83,8 +83,8 @@ impl Session {
         watch: &AccountWatch,
     ) -> Result<(), Failure> {
         let selected = self.selected_id();
-        let others = watch.list().mailboxes.iter();
-        for info in others.filter(|info| !info.no_select && Some(info.id) != selected) {
+        let mailboxes = watch.list().mailboxes.iter();
+        for info in mailboxes.filter(|info| !info.no_select && Some(info.id) != selected) {
             let Ok(name) = MailboxName::new(&info.name) else {
                 continue;
             };
@@ -92,7 +92,7 @@ impl Session {
             if events.messages {
                 let mut items = vec![StatusItem::Messages, StatusItem::UidNext, StatusItem::UidValidity];
                 items.extend(events.flags.then_some(StatusItem::Unseen));
-                let has_modseq = (events.flags && self.offers_condstore()) || self.tracking != Tracking::Off;
+                let has_modseq = (events.flags && self.offers_condstore()) || self.tracking != ChangeTracking::Off;
                 items.extend(has_modseq.then_some(StatusItem::HighestModSeq));
                 self.report_status(&name, info, &items).await?;
                 self.channel.flush_if_full().await?;
@@ -103,37 +103,41 @@ impl Session {
 
     /// Reports the changes that the watch finds, if there is a watch.
     pub(in super::super) async fn report_watched(&mut self, freshness: Freshness) -> Result<(), Failure> {
-        let Some(mut notifying) = self.notify_state.take() else {
+        let Some(mut state) = self.notify_state.take() else {
             return Ok(());
         };
-        let reported = match &mut notifying.watched {
+        let reported = match &mut state.watched {
             // Boxed to keep the future of other sessions small.
-            Some(watched) => Box::pin(self.report_changes(&notifying.request, watched, freshness)).await,
+            Some(watched) => Box::pin(self.report_changes(&state.request, watched, freshness)).await,
             None => Ok(()),
         };
-        self.notify_state = Some(notifying);
+        self.notify_state = Some(state);
         reported
     }
 
     async fn report_changes(
         &mut self,
         request: &Notify,
-        watched: &mut Watched,
+        watched: &mut AccountWatchState,
         freshness: Freshness,
     ) -> Result<(), Failure> {
-        let own = watched.own_change.take();
+        let own_change = watched.own_change.take();
         // The event of the client's own command may not have arrived yet.
-        let freshness = if own.is_some() { Freshness::Latest } else { freshness };
+        let freshness = if own_change.is_some() {
+            Freshness::Latest
+        } else {
+            freshness
+        };
         let mut changes = watched.watch.poll_changes(freshness).await?;
-        if let Some((own, before)) = own {
-            let after = self.account()?.quota(Freshness::Seen).await;
+        if let Some((own_change, before)) = own_change {
+            let quota_after = self.account()?.quota(Freshness::Seen).await;
             // If the modseq rose by more than one, another session may have changed the same thing.
-            if after.is_ok_and(|after| after.modseq.0 == before.0 + 1) {
-                changes.retain(|change| !own.explains(change, watched.watch.list()));
+            if quota_after.is_ok_and(|quota_after| quota_after.modseq.0 == before.0 + 1) {
+                changes.retain(|change| !own_change.explains(change, watched.watch.list()));
             }
         }
         let selected = self.selected_id();
-        if watched.has_left(selected)
+        if watched.has_deselected_deferred_mailbox(selected)
             && let Some((mailbox, before)) = watched.deferred_status.take()
         {
             changes.retain(
@@ -207,7 +211,7 @@ impl Session {
 
 fn events_of(request: &Notify, list: &MailboxList, name: &MailboxName) -> Events {
     let is_subscribed = list.is_subscribed(name.as_str());
-    if list.hidden_top(name.as_str()).is_some() && !is_subscribed && !request.names(name) {
+    if list.hidden_top(name.as_str()).is_some() && !is_subscribed && !request.lists_mailbox(name) {
         return Events::default();
     }
     request.events_of(name, is_inbox(list, name), is_subscribed)
@@ -221,15 +225,15 @@ fn is_inbox(list: &MailboxList, name: &MailboxName) -> bool {
 /// The STATUS items for a change (sections 5.1 to 5.3). Empty if the client has not subscribed to such changes.
 fn changed_items(
     events: Events,
-    tracking: Tracking,
+    tracking: ChangeTracking,
     before: Option<&MailboxInfo>,
-    now: &MailboxInfo,
+    current: &MailboxInfo,
 ) -> Vec<StatusItem> {
-    let is_tracked = tracking != Tracking::Off;
+    let is_tracked = tracking != ChangeTracking::Off;
     let (messages, uid_next, unseen) =
         before.map_or((0, 1, 0), |before| (before.messages, before.uid_next, before.unseen));
-    let reports_counts = events.messages && (messages, uid_next) != (now.messages, now.uid_next);
-    let reports_unseen = events.flags && unseen != now.unseen;
+    let reports_counts = events.messages && (messages, uid_next) != (current.messages, current.uid_next);
+    let reports_unseen = events.flags && unseen != current.unseen;
     // Report UIDVALIDITY for a new mailbox, because another mailbox may have had the same name.
     let reports_validity = (events.flags && (is_tracked || before.is_none())) || (reports_counts && before.is_none());
     let items = [

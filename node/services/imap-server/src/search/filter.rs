@@ -27,7 +27,7 @@ struct Translator<'a> {
 
 impl Translator<'_> {
     fn filter(&self, key: &SearchKey) -> Filter {
-        let ago = |seconds: &u32| self.selected.zone.now().utc_seconds - i64::from(*seconds);
+        let seconds_ago = |seconds: &u32| self.selected.zone.now().utc_seconds - i64::from(*seconds);
         match key {
             SearchKey::All => Filter::All,
             SearchKey::And(keys) => Filter::And(keys.iter().map(|key| self.filter(key)).collect()),
@@ -54,8 +54,8 @@ impl Translator<'_> {
             SearchKey::SavedBefore(date) => Filter::Saved(DayRange::Before(*date)),
             SearchKey::SavedOn(date) => Filter::Saved(DayRange::On(*date)),
             SearchKey::SavedSince(date) => Filter::Saved(DayRange::Since(*date)),
-            SearchKey::Older(seconds) => Filter::ReceivedUntil(ago(seconds)),
-            SearchKey::Younger(seconds) => !Filter::ReceivedUntil(ago(seconds) - 1),
+            SearchKey::Older(seconds) => Filter::ReceivedUntil(seconds_ago(seconds)),
+            SearchKey::Younger(seconds) => !Filter::ReceivedUntil(seconds_ago(seconds) - 1),
             SearchKey::ModSeq(modseq) => Filter::ModSeq(*modseq),
             SearchKey::EmailId(id) => Filter::EmailId(id.clone()),
             SearchKey::ThreadId(id) => Filter::ThreadId(id.clone()),

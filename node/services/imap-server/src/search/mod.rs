@@ -4,8 +4,8 @@
 mod filter;
 
 use bytes::BytesMut;
-use imap_wire::command::{Returns, Search, Sort, Thread};
-use imap_wire::response::{Found, write_esearch, write_search, write_sort, write_thread};
+use imap_wire::command::{ReturnOptions, Search, Sort, Thread};
+use imap_wire::response::{SearchResults, write_esearch, write_search, write_sort, write_thread};
 use imap_wire::{Numbering, Tag};
 use mail_model::{ModSeq, NumberRanges, ThreadToken};
 use mailbox::rows::modseqs;
@@ -22,9 +22,9 @@ impl Session {
     pub(super) async fn search(&mut self, tag: &Tag, mut command: Search) -> CommandResult {
         if self.is_rev2 {
             // RFC 9051, section 6.4.4.
-            command.returns.get_or_insert(Returns {
+            command.returns.get_or_insert(ReturnOptions {
                 all: true,
-                ..Returns::default()
+                ..ReturnOptions::default()
             });
         }
         let selected = self.selected.as_ref().ok_or(Failure::NOT_SELECTED)?;
@@ -32,7 +32,7 @@ impl Session {
         let mut progress = ProgressLines::new(&mut self.channel, view, &self.context);
         let found = self.context.mail.search(view, &filter, &mut progress).await;
         let found = found.map_err(|error| progress.failure(error));
-        self.report_found(tag, &command, found, write_search).await
+        self.report_search_result(tag, &command, found, write_search).await
     }
 
     pub(super) async fn sort(&mut self, tag: &Tag, Sort { order, search }: Sort) -> CommandResult {
@@ -41,7 +41,7 @@ impl Session {
         let mut progress = ProgressLines::new(&mut self.channel, view, &self.context);
         let sorted = self.context.mail.sort(view, &filter, &order, &mut progress).await;
         let sorted = sorted.map_err(|error| progress.failure(error));
-        self.report_found(tag, &search, sorted, write_sort).await
+        self.report_search_result(tag, &search, sorted, write_sort).await
     }
 
     pub(super) async fn thread(&mut self, Thread { algorithm, search }: Thread) -> CommandResult {
@@ -51,7 +51,9 @@ impl Session {
         let tokens = self.context.mail.thread(view, &filter, algorithm, &mut progress).await;
         let tokens = tokens.map_err(|error| progress.failure(error))?;
         let numbered = tokens.into_iter().filter_map(|token| match token {
-            ThreadToken::Message(at) => number_at(view, search.numbering, at as usize).map(ThreadToken::Message),
+            ThreadToken::Message(position) => {
+                number_at(view, search.numbering, position as usize).map(ThreadToken::Message)
+            }
             parenthesis => Some(parenthesis),
         });
         write_thread(&mut self.channel.out, numbered);
@@ -59,16 +61,16 @@ impl Session {
     }
 
     /// Sends the result of SEARCH or SORT. `found` has the positions in response order.
-    async fn report_found(
+    async fn report_search_result(
         &mut self,
         tag: &Tag,
         search: &Search,
         found: Result<Vec<usize>, Failure>,
-        write_plain: fn(&mut BytesMut, Found<'_>),
+        write_plain: fn(&mut BytesMut, SearchResults<'_>),
     ) -> CommandResult {
         let selected = self.selected.as_mut().ok_or(Failure::NOT_SELECTED)?;
-        let saving = search.returns.filter(|returns| returns.save);
-        if saving.is_some() {
+        let save_options = search.returns.filter(|returns| returns.save);
+        if save_options.is_some() {
             // The saved result stays empty after a NO (RFC 5182, section 2.1).
             selected.saved = NumberRanges::default();
         }
@@ -77,14 +79,14 @@ impl Session {
         if search.key.has_modseq() {
             let returned = search
                 .returns
-                .map_or_else(|| found.clone(), |returns| returns.chosen(&found));
+                .map_or_else(|| found.clone(), |returns| returns.selected_results(&found));
             modseq = highest_modseq(view, returned).await?;
         }
-        if let Some(returns) = saving {
-            selected.saved = ranges_of(numbers(view, Numbering::Uid, &returns.chosen(&found)));
+        if let Some(returns) = save_options {
+            selected.saved = ranges_of(numbers(view, Numbering::Uid, &returns.selected_results(&found)));
         }
         let numbers = &numbers(view, search.numbering, &found);
-        let (out, found) = (&mut self.channel.out, Found { numbers, modseq });
+        let (out, found) = (&mut self.channel.out, SearchResults { numbers, modseq });
         match search.returns {
             None => write_plain(out, found),
             Some(returns) if returns.is_silent() => {}

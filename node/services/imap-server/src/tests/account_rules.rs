@@ -3,11 +3,11 @@
 use mail_model::{Level, MailboxId};
 use mailstore::testing::Fault;
 
-use super::harness::at_the_highest_level;
+use super::harness::client_at_highest_level;
 
 #[tokio::test]
 async fn create_accepts_special_uses_once_the_group_has_the_level() {
-    let (_nodes, cluster, account, mut client) = at_the_highest_level().await;
+    let (_nodes, cluster, account, mut client) = client_at_highest_level().await;
     cluster.set_level(account.group(), Level::RISKY_DRAINS);
     assert!(!client.command("CAPABILITY").await[0].contains("CREATE-SPECIAL-USE"));
     client.run("C: a CREATE Mine (USE (\\Sent))\nS: a NO [USEATTR] …").await;
@@ -38,16 +38,18 @@ async fn create_accepts_special_uses_once_the_group_has_the_level() {
 
 #[tokio::test]
 async fn d18_steps_completed_before_a_failure_are_reported() {
-    let (_nodes, cluster, account, mut client) = at_the_highest_level().await;
+    let (_nodes, cluster, account, mut client) = client_at_highest_level().await;
     cluster.fill(&account, MailboxId(1), 2_001, 1);
     client.command("SELECT INBOX").await;
     let store = r"STORE 1:* +FLAGS.SILENT (\Deleted)";
-    for (command, word) in [(store, "FETCH"), ("MOVE 1:* Trash", "EXPUNGE"), ("EXPUNGE", "EXPUNGE")] {
-        cluster.groups.plan(account.group(), [None, Some(Fault::NotDone)]);
+    for (command, response_name) in [(store, "FETCH"), ("MOVE 1:* Trash", "EXPUNGE"), ("EXPUNGE", "EXPUNGE")] {
+        cluster
+            .groups
+            .queue_faults(account.group(), [None, Some(Fault::NotDone)]);
         let mut lines = client.answer(command).await;
         assert!(lines.pop().unwrap().contains(" NO [UNAVAILABLE] "), "{command}");
         assert_eq!(
-            lines.iter().filter(|line| line.contains(word)).count(),
+            lines.iter().filter(|line| line.contains(response_name)).count(),
             1_000,
             "{command}"
         );
@@ -58,7 +60,7 @@ async fn d18_steps_completed_before_a_failure_are_reported() {
 
 #[tokio::test]
 async fn account_over_quota_can_still_save_sent_mail() {
-    let (_nodes, _cluster, account, mut client) = at_the_highest_level().await;
+    let (_nodes, _cluster, account, mut client) = client_at_highest_level().await;
     account.set_quota(Some(1)).await.unwrap();
     client
         .run(

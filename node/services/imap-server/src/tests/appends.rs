@@ -5,15 +5,15 @@ use std::time::Duration;
 use node_testing::TestNode;
 use tokio::time::Instant;
 
-use super::super::limits::MULTIAPPEND_WITHIN;
-use super::harness::{Client, account, check, node_and_client};
+use super::super::limits::MULTIAPPEND_TIMEOUT;
+use super::harness::{Client, account, assert_store_consistent, node_and_client};
 
 /// Asserts that nothing was appended and that the session continues.
 async fn assert_nothing_appended(node: &TestNode, client: &mut Client) {
     client
         .run("C: z STATUS INBOX (MESSAGES UIDNEXT)\nS: * STATUS INBOX (MESSAGES 0 UIDNEXT 1)\nS: z OK that is all")
         .await;
-    check(node).await;
+    assert_store_consistent(node).await;
 }
 
 #[tokio::test]
@@ -50,7 +50,7 @@ async fn multiappend_preserves_flags_dates_and_order() {
         let read = client.fetch_literal(uid, "BODY.PEEK[]").await;
         assert_eq!(read, format!("Subject: {text}\r\n").as_bytes());
     }
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 #[tokio::test]
@@ -72,7 +72,7 @@ async fn multiappend_accepts_mixed_large_and_small_messages() {
     for (uid, message) in (1..).zip(&messages) {
         assert!(&client.fetch_literal(uid, "BODY.PEEK[]").await == message, "UID {uid}");
     }
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 #[tokio::test]
@@ -144,7 +144,7 @@ async fn keyword_limit_in_a_later_message_rejects_all_messages() {
     // 10 messages with 100 keywords each fill the mailbox's keyword registry, so the next message exceeds the limit.
     let mut command = "a APPEND INBOX".to_owned();
     for message in 0..11 {
-        let keywords: Vec<String> = (0..100).map(|at| format!("k{}", message * 100 + at)).collect();
+        let keywords: Vec<String> = (0..100).map(|index| format!("k{}", message * 100 + index)).collect();
         command += &format!(" ({}) {{1+}}\r\nx", keywords.join(" "));
     }
     client.send(command.as_bytes()).await;
@@ -169,22 +169,23 @@ async fn disconnect_between_messages_appends_nothing() {
 
 #[tokio::test]
 async fn later_messages_share_a_deadline_before_the_first_is_swept() {
-    let (node, mut slow) = node_and_client().await;
-    slow.run("C: a APPEND INBOX {5}\nS: + go on\nC: 12345 {9000000}\nS: + go on")
+    let (node, mut slow_client) = node_and_client().await;
+    slow_client
+        .run("C: a APPEND INBOX {5}\nS: + go on\nC: 12345 {9000000}\nS: + go on")
         .await;
     tokio::time::pause();
-    let begun = Instant::now();
-    while slow.try_send(&vec![b'x'; 40_000]).await.is_ok() && begun.elapsed() < 2 * MULTIAPPEND_WITHIN {
+    let start = Instant::now();
+    while slow_client.try_send(&vec![b'x'; 40_000]).await.is_ok() && start.elapsed() < 2 * MULTIAPPEND_TIMEOUT {
         tokio::time::sleep(Duration::from_mins(1)).await;
     }
     assert_eq!(
-        slow.line().await.as_deref(),
+        slow_client.line().await.as_deref(),
         Some("* BYE the message arrives too slowly")
     );
-    let lasted = begun.elapsed();
+    let elapsed = start.elapsed();
     assert!(
-        lasted >= MULTIAPPEND_WITHIN && lasted < MULTIAPPEND_WITHIN + Duration::from_mins(20),
-        "{lasted:?}"
+        elapsed >= MULTIAPPEND_TIMEOUT && elapsed < MULTIAPPEND_TIMEOUT + Duration::from_mins(20),
+        "{elapsed:?}"
     );
     tokio::time::resume();
     let mut client = Client::logged_in(&node.services).await;

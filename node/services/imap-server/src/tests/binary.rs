@@ -3,7 +3,7 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use mail_model::Uid;
-use mailstore::testing::noise;
+use mailstore::testing::incompressible_bytes;
 use node_testing::faults::faulty_node;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
@@ -49,7 +49,7 @@ async fn rfc3516_4_2_parts_are_returned_decoded() {
 #[tokio::test]
 async fn rfc3516_4_2_a_large_part_streams() {
     let (_node, mut client) = node_and_client().await;
-    let octets = noise(600_000);
+    let octets = incompressible_bytes(600_000);
     let message = format!("Content-Transfer-Encoding: base64\r\n\r\n{}", STANDARD.encode(&octets));
     client.append("INBOX", message.as_bytes()).await;
     assert!(client.fetch_literal(1, "BINARY.PEEK[1]").await == octets);
@@ -59,7 +59,7 @@ async fn rfc3516_4_2_a_large_part_streams() {
 #[tokio::test]
 async fn later_chunk_does_not_reread_the_start_of_its_part() {
     const CHUNK: usize = 100_000;
-    let (faulty, octets) = (faulty_node(1).await, noise(12 * CHUNK));
+    let (faulty, octets) = (faulty_node(1).await, incompressible_bytes(12 * CHUNK));
     let mut client = Client::selected(&faulty.services).await;
     let message = format!("Content-Transfer-Encoding: base64\r\n\r\n{}", STANDARD.encode(&octets));
     client.append("INBOX", message.as_bytes()).await;
@@ -84,22 +84,19 @@ async fn later_chunk_does_not_reread_the_start_of_its_part() {
 #[tokio::test]
 async fn chunks_match_the_whole_part_in_any_order_and_encoding() {
     let (_node, mut client) = node_and_client().await;
-    let (binary, text) = (noise(1_200_000), "ä=b c".repeat(70_000));
+    let (binary, text) = (incompressible_bytes(1_200_000), "ä=b c".repeat(70_000));
     let parts = [
         ("base64", STANDARD.encode(&binary), &binary[..]),
         ("base64", STANDARD.encode(&binary[1..]), &binary[1..]),
         ("quoted-printable", "=C3=A4=3Db =\r\nc".repeat(70_000), text.as_bytes()),
         ("8bit", text.clone(), text.as_bytes()),
     ];
-    let mut dice = SmallRng::seed_from_u64(1);
+    let mut rng = SmallRng::seed_from_u64(1);
     for (uid, (encoding, encoded, decoded)) in (1..).zip(parts) {
         let message = format!("Content-Transfer-Encoding: {encoding}\r\n\r\n{encoded}");
         client.append("INBOX", message.as_bytes()).await;
         for _ in 0..12 {
-            let (from, len) = (
-                dice.random_range(0..decoded.len() + 50_000),
-                dice.random_range(1..90_000),
-            );
+            let (from, len) = (rng.random_range(0..decoded.len() + 50_000), rng.random_range(1..90_000));
             let item = format!("BINARY.PEEK[1]<{from}.{len}>");
             let expected = &decoded[from.min(decoded.len())..(from + len).min(decoded.len())];
             assert!(client.fetch_literal(uid, &item).await == expected, "{encoding} {item}");

@@ -7,11 +7,11 @@ use mailstore::DeliveryId;
 use mailstore::front::{DeliverRecipient, Delivery};
 use node_testing::{TestNode, node_with_accounts};
 
-use super::harness::{Client, account, check, node_and_client};
+use super::harness::{Client, account, assert_store_consistent, node_and_client};
 
 /// Malformed messages that a server might be tempted to repair.
 fn odd_messages() -> Vec<Vec<u8>> {
-    let mut odd: Vec<Vec<u8>> = [
+    let mut messages: Vec<Vec<u8>> = [
         &b"x"[..],
         b"\n",
         b"\r",
@@ -36,24 +36,24 @@ fn odd_messages() -> Vec<Vec<u8>> {
     .iter()
     .map(|message| message.to_vec())
     .collect();
-    odd.push(format!("Subject: {}\r\n\r\nx\r\n", "long ".repeat(20_000)).into_bytes());
-    odd.push(format!("Subject: long line\r\n\r\n{}", "y".repeat(300_000)).into_bytes());
+    messages.push(format!("Subject: {}\r\n\r\nx\r\n", "long ".repeat(20_000)).into_bytes());
+    messages.push(format!("Subject: long line\r\n\r\n{}", "y".repeat(300_000)).into_bytes());
     let fields: String = (0..3_000).map(|number| format!("X-{number}: {number}\r\n")).collect();
-    odd.push(format!("{fields}\r\nbody\r\n").into_bytes());
+    messages.push(format!("{fields}\r\nbody\r\n").into_bytes());
     // Lengths within one octet of the piece size.
     for len in [(256 << 10) - 1, 256 << 10, (256 << 10) + 1] {
         let mut message = b"Subject: piece\r\n\r\n".to_vec();
         message.extend((message.len()..len).map(|at| b"abcdefgh\r\n"[at % 10]));
-        odd.push(message);
+        messages.push(message);
     }
-    odd
+    messages
 }
 
 /// Messages from other software, if a corpus exists next to the workspace. Messages with a NUL cannot be appended.
 fn corpus(count: usize) -> Vec<Vec<u8>> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/corpus");
     let mut paths = Vec::new();
-    collect(&root, &mut paths);
+    collect_files(&root, &mut paths);
     paths.sort();
     let step = (paths.len() / count).max(1);
     let read = paths.iter().step_by(step).filter_map(|path| std::fs::read(path).ok());
@@ -61,13 +61,13 @@ fn corpus(count: usize) -> Vec<Vec<u8>> {
         .collect()
 }
 
-fn collect(dir: &Path, found: &mut Vec<PathBuf>) {
+fn collect_files(dir: &Path, paths: &mut Vec<PathBuf>) {
     let Ok(entries) = std::fs::read_dir(dir) else { return };
     for path in entries.flatten().map(|entry| entry.path()) {
         if path.is_dir() {
-            collect(&path, found);
+            collect_files(&path, paths);
         } else if path.extension().is_some_and(|extension| extension == "eml") {
-            found.push(path);
+            paths.push(path);
         }
     }
 }
@@ -103,8 +103,8 @@ async fn malformed_messages_round_trip_byte_for_byte() {
     round_trip(&mut client, &odd_messages()).await;
     let (other_node, mut client) = node_and_client().await;
     round_trip(&mut client, &corpus(200)).await;
-    check(&node).await;
-    check(&other_node).await;
+    assert_store_consistent(&node).await;
+    assert_store_consistent(&other_node).await;
 }
 
 #[tokio::test]
@@ -142,7 +142,7 @@ async fn trace_headers_of_a_delivery_are_part_of_the_message() {
     ] {
         assert_eq!(client.command(&format!("SEARCH {key}")).await[0], found, "{key}");
     }
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 /// Delivers a message to `user1` as SMTP does.
@@ -226,7 +226,7 @@ async fn a_large_message_streams_through_a_small_pipe() {
     assert!(client.fetch_literal(1, "BODY[]").await == message);
     let middle = client.fetch_literal(1, "BODY[]<10000000.100>").await;
     assert_eq!(middle, message[10_000_000..10_000_100]);
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 #[tokio::test]
@@ -266,5 +266,5 @@ async fn a_mailbox_of_two_thousand_messages_is_fetched_in_pages() {
     client.command("STORE 1:* +FLAGS.SILENT (\\Deleted)").await;
     let lines = client.command("EXPUNGE").await;
     assert_eq!(lines.iter().filter(|line| line.ends_with("EXPUNGE")).count(), count);
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }

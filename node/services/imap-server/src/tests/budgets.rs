@@ -2,13 +2,13 @@
 
 use futures::future::join_all;
 use net::admission::{Admission, AdmissionLimits};
-use net::budget::limits::HEAVY_PER_ACCOUNT;
+use net::budget::limits::HEAVY_COMMANDS_PER_ACCOUNT_MAX;
 use net::connection::Connection;
 use net::limits::ACCOUNT_CONNECTIONS_PER_CLIENT_MAX;
 use net::peer::Peer;
 use node_testing::node_with_accounts;
 
-use super::harness::{Client, account, check, node_and_client};
+use super::harness::{Client, account, assert_store_consistent, node_and_client};
 
 #[tokio::test]
 async fn append_fails_temporarily_while_the_upload_budget_is_in_use() {
@@ -25,7 +25,7 @@ async fn append_fails_temporarily_while_the_upload_budget_is_in_use() {
     drop(disk);
     assert!(client.append("INBOX", &large).await.ends_with(" 1] appended"));
     assert_eq!(uploads.total_charge(), Default::default());
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 #[tokio::test]
@@ -36,22 +36,26 @@ async fn heavy_commands_wait_for_a_permit_and_light_ones_do_not() {
         client.command("COPY 1:* INBOX").await;
     }
     let id = account(&node).await.id();
-    let take_all = || join_all((0..HEAVY_PER_ACCOUNT).map(|_| node.services.budgets.heavy_commands.acquire(id)));
-    let turns = take_all().await;
+    let take_all =
+        || join_all((0..HEAVY_COMMANDS_PER_ACCOUNT_MAX).map(|_| node.services.budgets.heavy_commands.acquire(id)));
+    let permits = take_all().await;
     for light in ["SEARCH UNSEEN SMALLER 5", "COPY 1:10 INBOX", "FETCH 1 BODY.PEEK[]"] {
         client.command(light).await;
     }
     tokio::time::pause();
-    let said = client.answer("COPY 1:* INBOX").await;
+    let response = client.answer("COPY 1:* INBOX").await;
     assert!(
-        said.last().unwrap().starts_with("tag NO [UNAVAILABLE] too many long"),
-        "{said:?}"
+        response
+            .last()
+            .unwrap()
+            .starts_with("tag NO [UNAVAILABLE] too many long"),
+        "{response:?}"
     );
     client
         .run("C: a SEARCH 1 BODY word\nS: * OK waiting for other commands")
         .await;
     tokio::time::resume();
-    drop(turns);
+    drop(permits);
     client.run("S: * OK still searching\nS: * SEARCH 1\nS: a OK …").await;
 }
 

@@ -2,7 +2,7 @@
 
 use mail_model::MailboxName;
 use mailstore::front::Freshness;
-use mailstore::limits::KEPT_FIELDS_MESSAGE_BYTES_MAX;
+use mailstore::limits::FIELD_CACHE_MESSAGE_BYTES_MAX;
 use node_testing::faults::{Fault, faulty_node};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
@@ -10,12 +10,12 @@ use rand::{RngExt, SeedableRng};
 use super::harness::{Client, account, node_and_client};
 use super::utf8::{deliver, raise_level};
 
-const TO: &str = "BODY.PEEK[HEADER.FIELDS (To)]";
+const TO_FIELD_ITEM: &str = "BODY.PEEK[HEADER.FIELDS (To)]";
 
 const ITEMS: &[&str] = &[
     "BODY.PEEK[HEADER.FIELDS (To)]<2.5>",
     "BODY.PEEK[HEADER.FIELDS (To)]<900.5>",
-    TO,
+    TO_FIELD_ITEM,
     "BODY.PEEK[HEADER.FIELDS (T o)]",
     "BODY.PEEK[HEADER.FIELDS.NOT (To)]",
     "UID RFC822.SIZE BODY.PEEK[HEADER.FIELDS (From To Cc Subject Date Message-ID References Content-Type)] FLAGS",
@@ -39,7 +39,7 @@ async fn fetch_all(client: &mut Client, items: &str) -> String {
 }
 
 /// Fetches `items` uncached: a second section makes the node read the bodies and cache nothing.
-async fn from_bodies(client: &mut Client, items: &str) -> String {
+async fn fetch_uncached(client: &mut Client, items: &str) -> String {
     let answer = fetch_all(client, &format!("{items} BODY.PEEK[99.99]")).await;
     assert!(answer.contains("tag OK"), "{answer}");
     answer.replace(" BODY[99.99] NIL", "")
@@ -52,25 +52,25 @@ async fn a_second_fetch_reads_no_body_and_gives_the_same_bytes() {
     for from in ["<ann@a.example>", "<jörg@a.example> SMTPUTF8"] {
         deliver(&faulty.node, from, "To: Jörg <j@b>\r\nSubject: Grüße\r\n\r\ntext\r\n").await;
     }
-    let mut old = Client::selected(&faulty.services).await;
+    let mut ascii_client = Client::selected(&faulty.services).await;
     let mut rng = SmallRng::seed_from_u64(1);
     let mut messages: Vec<Vec<u8>> = (0..60).map(|_| odd_message(&mut rng)).collect();
     messages.push(format!("To: two@pieces\r\n\r\n{}", "x".repeat(300_000)).into_bytes());
     for message in messages {
-        assert!(old.append("INBOX", &message).await.starts_with("tag OK"));
+        assert!(ascii_client.append("INBOX", &message).await.starts_with("tag OK"));
     }
-    let mut new = Client::logged_in(&faulty.services).await;
-    new.command("ENABLE UTF8=ACCEPT").await;
-    for (mut client, downgrades) in [(old, true), (new, false)] {
+    let mut utf8_client = Client::logged_in(&faulty.services).await;
+    utf8_client.command("ENABLE UTF8=ACCEPT").await;
+    for (mut client, downgrades) in [(ascii_client, true), (utf8_client, false)] {
         client.command("SELECT INBOX").await;
         for items in ITEMS {
-            let expected = from_bodies(&mut client, items).await;
+            let expected = fetch_uncached(&mut client, items).await;
             assert_eq!(expected.contains("[DOWNGRADED 2]"), downgrades);
             client.command(&format!("FETCH 1,3,5,30:50 ({items})")).await;
             assert_eq!(fetch_all(&mut client, items).await, expected, "with gaps");
-            faulty.groups.set_all(Fault::BlobsDamaged { after: 0 });
+            faulty.groups.set_all(Fault::BlobsDamaged { good_reads: 0 });
             assert_eq!(fetch_all(&mut client, items).await, expected, "all kept");
-            faulty.groups.heal();
+            faulty.groups.clear_faults();
         }
     }
 }
@@ -78,15 +78,15 @@ async fn a_second_fetch_reads_no_body_and_gives_the_same_bytes() {
 #[tokio::test]
 async fn long_fields_nested_messages_and_seen_work_with_cached_fields() {
     let (_node, mut client) = node_and_client().await;
-    for to in ["a".to_owned(), "b".repeat(KEPT_FIELDS_MESSAGE_BYTES_MAX)] {
+    for to in ["a".to_owned(), "b".repeat(FIELD_CACHE_MESSAGE_BYTES_MAX)] {
         let message = format!("To: {to}\r\nContent-Type: message/rfc822\r\n\r\nTo: inner\r\n\r\n");
         client.append("INBOX", message.as_bytes()).await;
     }
     client.command("NOOP").await;
-    for items in [TO, TO, "BODY.PEEK[1.HEADER.FIELDS (To)]"] {
+    for items in [TO_FIELD_ITEM, TO_FIELD_ITEM, "BODY.PEEK[1.HEADER.FIELDS (To)]"] {
         assert_eq!(
             fetch_all(&mut client, items).await,
-            from_bodies(&mut client, items).await
+            fetch_uncached(&mut client, items).await
         );
     }
     client.command("FETCH 1 BODY[HEADER.FIELDS (To)]").await;
@@ -100,7 +100,7 @@ async fn p3_fields_that_fail_their_check_are_read_again_and_replaced() {
         client.append("INBOX", format!("To: {to}\r\n\r\n").as_bytes()).await;
     }
     client.command("NOOP").await;
-    let expected = fetch_all(&mut client, TO).await;
+    let expected = fetch_all(&mut client, TO_FIELD_ITEM).await;
 
     let account = account(&node).await;
     let inbox = account.mailbox(MailboxName::inbox(), Freshness::Latest).await.unwrap();
@@ -116,9 +116,9 @@ async fn p3_fields_that_fail_their_check_are_read_again_and_replaced() {
     let list = account.field_list(inbox.info.id, b"\0\x01To:");
     list.insert(&other, b"To: wrong\r\n\r\n");
 
-    assert_eq!(fetch_all(&mut client, TO).await, expected);
+    assert_eq!(fetch_all(&mut client, TO_FIELD_ITEM).await, expected);
     assert_eq!(
-        list.get_leading(uids.into_iter())[0].checked(&second),
+        list.get_leading(uids.into_iter())[0].verified_bytes(&second),
         Some(&b"To: b\r\n\r\n"[..])
     );
 }
@@ -161,8 +161,8 @@ async fn cached_keys_give_same_sort_and_thread_with_gaps_and_changes() {
             answers.push(client.command(&format!("{command} UTF-8 ALL")).await.remove(0));
         }
     }
-    let (fresh, kept) = answers.split_at(commands.len());
-    assert_eq!(kept, [fresh, fresh].concat());
+    let (fresh, cached) = answers.split_at(commands.len());
+    assert_eq!(cached, [fresh, fresh].concat());
     assert!(fresh.windows(2).all(|pair| pair[0] != pair[1]), "{fresh:?}");
 }
 

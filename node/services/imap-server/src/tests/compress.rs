@@ -4,7 +4,7 @@ use std::io::Write as _;
 
 use flate2::Compression;
 use flate2::write::{DeflateDecoder, DeflateEncoder};
-use mailstore::testing::noise;
+use mailstore::testing::incompressible_bytes;
 use node_testing::transcript::Stream;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
@@ -56,7 +56,7 @@ impl Compressed {
 async fn rfc4978_3_messages_pass_in_both_directions() {
     let (_node, client) = node_and_client().await;
     let mut client = Compressed::new(client).await;
-    let random = noise(200_000).into_iter().map(|byte| byte.max(1));
+    let random = incompressible_bytes(200_000).into_iter().map(|byte| byte.max(1));
     let message: Vec<u8> = random.chain(vec![b'x'; 800_000]).collect();
     client
         .exchange(
@@ -84,12 +84,14 @@ async fn rfc4978_3_messages_pass_in_both_directions() {
 #[tokio::test]
 async fn rfc4978_3_compress_requires_login_deflate_and_a_permit() {
     let (node, mut client) = node_and_client().await;
-    let mut stranger = Client::connect(&node.services);
-    stranger.run("S: * OK …\nC: a COMPRESS DEFLATE\nS: a BAD …").await;
+    let mut unauthenticated = Client::connect(&node.services);
+    unauthenticated
+        .run("S: * OK …\nC: a COMPRESS DEFLATE\nS: a BAD …")
+        .await;
     client.run("C: b COMPRESS ZSTD\nS: b BAD expected DEFLATE …").await;
-    let places: Vec<_> = std::iter::from_fn(|| node.services.budgets.compressed.try_acquire()).collect();
+    let permits: Vec<_> = std::iter::from_fn(|| node.services.budgets.compression_permits.try_acquire()).collect();
     client.run("C: c COMPRESS DEFLATE\nS: c NO [UNAVAILABLE] …").await;
-    drop(places);
+    drop(permits);
     client.run("C: d COMPRESS DEFLATE\nS: d OK …").await;
 }
 

@@ -2,18 +2,18 @@
 
 use node_testing::{OtherNode, node_with_accounts};
 
-use super::harness::{Client, check, run};
+use super::harness::{Client, assert_store_consistent, run};
 
 #[tokio::test]
 async fn expunges_are_reported_only_when_allowed() {
     let node = node_with_accounts(1).await;
-    let elsewhere = OtherNode::of(&node);
+    let other_node = OtherNode::sharing_groups_with(&node);
     let mut one = Client::selected(&node.services).await;
     for text in ["1", "2", "3"] {
         one.append("INBOX", format!("Subject: {text}\r\n\r\n{text}").as_bytes())
             .await;
     }
-    let mut two = Client::selected(&elsewhere.services).await;
+    let mut two = Client::selected(&other_node.services).await;
     run(
         &mut [&mut one, &mut two],
         r#"1C: a STORE 1 +FLAGS.SILENT (\Deleted)
@@ -52,19 +52,19 @@ async fn expunges_are_reported_only_when_allowed() {
            1S: c OK done"#,
     )
     .await;
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 #[tokio::test]
 async fn m11_expunged_message_is_fetchable_until_reported() {
     let node = node_with_accounts(1).await;
-    let elsewhere = OtherNode::of(&node);
+    let other_node = OtherNode::sharing_groups_with(&node);
     let mut one = Client::selected(&node.services).await;
     for text in ["one", "two"] {
         one.append("INBOX", format!("Subject: {text}\r\n\r\n{text}\r\n").as_bytes())
             .await;
     }
-    let mut two = Client::selected(&elsewhere.services).await;
+    let mut two = Client::selected(&other_node.services).await;
     run(
         &mut [&mut one, &mut two],
         r#"1C: a STORE 1 +FLAGS.SILENT (\Deleted)
@@ -100,17 +100,17 @@ async fn m11_expunged_message_is_fetchable_until_reported() {
            2S: e OK that is all"#,
     )
     .await;
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 #[tokio::test]
 async fn m8_a_message_is_recent_in_one_session() {
     let node = node_with_accounts(1).await;
-    let elsewhere = OtherNode::of(&node);
+    let other_node = OtherNode::sharing_groups_with(&node);
     let mut writer = Client::logged_in(&node.services).await;
     writer.append("INBOX", b"Subject: 1\r\n\r\n").await;
     let mut one = Client::logged_in(&node.services).await;
-    let mut two = Client::logged_in(&elsewhere.services).await;
+    let mut two = Client::logged_in(&other_node.services).await;
     run(
         &mut [&mut one, &mut two],
         r#"1C: a EXAMINE INBOX
@@ -144,10 +144,10 @@ async fn m8_a_message_is_recent_in_one_session() {
 #[tokio::test]
 async fn idle_reports_changes_immediately() {
     let node = node_with_accounts(1).await;
-    let elsewhere = OtherNode::of(&node);
+    let other_node = OtherNode::sharing_groups_with(&node);
     let mut idler = Client::selected(&node.services).await;
     // The other client has not selected the mailbox, so only the idling session can see the message as recent.
-    let mut other = Client::logged_in(&elsewhere.services).await;
+    let mut other = Client::logged_in(&other_node.services).await;
     run(
         &mut [&mut idler, &mut other],
         r#"1C: a IDLE
@@ -185,12 +185,12 @@ async fn idle_reports_changes_immediately() {
 #[tokio::test]
 async fn silent_store_suppresses_only_the_clients_own_changes() {
     let node = node_with_accounts(1).await;
-    let elsewhere = OtherNode::of(&node);
+    let other_node = OtherNode::sharing_groups_with(&node);
     let mut one = Client::selected(&node.services).await;
     for text in ["1", "2"] {
         one.append("INBOX", format!("Subject: {text}\r\n\r\n").as_bytes()).await;
     }
-    let mut two = Client::selected(&elsewhere.services).await;
+    let mut two = Client::selected(&other_node.services).await;
     run(
         &mut [&mut one, &mut two],
         r#"1C: a STORE 1 +FLAGS.SILENT (\Answered)
@@ -205,12 +205,12 @@ async fn silent_store_suppresses_only_the_clients_own_changes() {
 #[tokio::test]
 async fn a_deleted_mailbox_ends_the_sessions_that_have_it_selected() {
     let node = node_with_accounts(1).await;
-    let elsewhere = OtherNode::of(&node);
+    let other_node = OtherNode::sharing_groups_with(&node);
     let mut one = Client::logged_in(&node.services).await;
     one.command("CREATE here").await;
-    let mut two = Client::logged_in(&elsewhere.services).await;
+    let mut two = Client::logged_in(&other_node.services).await;
     two.command("SELECT here").await;
-    let mut three = Client::logged_in(&elsewhere.services).await;
+    let mut three = Client::logged_in(&other_node.services).await;
     three.command("SELECT here").await;
     run(
         &mut [&mut one, &mut two, &mut three],
@@ -230,10 +230,10 @@ async fn a_deleted_mailbox_ends_the_sessions_that_have_it_selected() {
 #[tokio::test]
 async fn two_sessions_append_at_once_and_both_see_all() {
     let node = node_with_accounts(1).await;
-    let elsewhere = OtherNode::of(&node);
+    let other_node = OtherNode::sharing_groups_with(&node);
     let mut one = Client::selected(&node.services).await;
-    let mut two = Client::selected(&elsewhere.services).await;
-    let many = |mut client: Client, name: &'static str| {
+    let mut two = Client::selected(&other_node.services).await;
+    let append_many = |mut client: Client, name: &'static str| {
         tokio::spawn(async move {
             for number in 0..20 {
                 let message = format!("Subject: {name} {number}\r\n\r\n");
@@ -243,7 +243,7 @@ async fn two_sessions_append_at_once_and_both_see_all() {
             client
         })
     };
-    let (first, second) = (many(one, "one"), many(two, "two"));
+    let (first, second) = (append_many(one, "one"), append_many(two, "two"));
     (one, two) = (first.await.unwrap(), second.await.unwrap());
     for client in [&mut one, &mut two] {
         client.command("NOOP").await;
@@ -253,5 +253,5 @@ async fn two_sessions_append_at_once_and_both_see_all() {
             .collect();
         assert_eq!(lines[..40], expected);
     }
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }

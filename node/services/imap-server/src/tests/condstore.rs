@@ -5,7 +5,7 @@ use mailstore::Account;
 use mailstore::testing::{Cluster, Fault};
 use node_testing::{OtherNode, TestNode};
 
-use super::harness::{Client, at_the_highest_level, run};
+use super::harness::{Client, client_at_highest_level, run};
 
 /// An INBOX whose UIDs 1 to 4 have MODSEQ 2 to 5 and are not recent, and a logged-in client at each of two nodes.
 pub(super) struct Fixture {
@@ -19,14 +19,14 @@ pub(super) struct Fixture {
 impl Fixture {
     /// The second client has selected the INBOX.
     pub(super) async fn new() -> Self {
-        let ((node, front), cluster, account, one) = at_the_highest_level().await;
+        let ((node, front_node), cluster, account, one) = client_at_highest_level().await;
         for _ in 0..4 {
             cluster.fill(&account, MailboxId(1), 1, 10);
         }
-        let other = OtherNode::over(&node, cluster.groups.clone());
+        let other = OtherNode::with_group_client(&node, cluster.groups.clone());
         let mut two = Client::selected(&other.services).await;
         two.command("SELECT INBOX").await;
-        let _nodes = (node, front, other);
+        let _nodes = (node, front_node, other);
         Self {
             _nodes,
             cluster,
@@ -37,8 +37,8 @@ impl Fixture {
     }
 
     /// The first client runs `setup_commands`, and then both clients follow a transcript.
-    pub(super) async fn run(&mut self, before: &[&str], script: &str) {
-        for command in before {
+    pub(super) async fn run(&mut self, setup_commands: &[&str], script: &str) {
+        for command in setup_commands {
             self.one.command(command).await;
         }
         run(&mut [&mut self.one, &mut self.two], script).await;
@@ -47,9 +47,9 @@ impl Fixture {
 
 #[tokio::test]
 async fn rfc7162_is_offered_once_the_group_has_the_level() {
-    let mut scene = Fixture::new().await;
-    scene.cluster.set_level(scene.account.group(), Level::MAIL_OUT);
-    assert!(!scene.one.command("CAPABILITY").await[0].contains("CONDSTORE"));
+    let mut fixture = Fixture::new().await;
+    fixture.cluster.set_level(fixture.account.group(), Level::OUTBOUND_MAIL);
+    assert!(!fixture.one.command("CAPABILITY").await[0].contains("CONDSTORE"));
     let script = r"C: a ENABLE CONDSTORE QRESYNC
         S: * ENABLED
         S: a OK …
@@ -57,9 +57,9 @@ async fn rfc7162_is_offered_once_the_group_has_the_level() {
         S: b BAD CONDSTORE needs an upgrade of the server
         C: c SELECT INBOX (QRESYNC (1 1))
         S: c BAD …";
-    scene.run(&["SELECT INBOX"], script).await;
-    scene.cluster.set_level(scene.account.group(), Level::SCREENING);
-    assert!(scene.one.command("CAPABILITY").await[0].ends_with(" CONDSTORE QRESYNC"));
+    fixture.run(&["SELECT INBOX"], script).await;
+    fixture.cluster.set_level(fixture.account.group(), Level::SCREENING);
+    assert!(fixture.one.command("CAPABILITY").await[0].ends_with(" CONDSTORE QRESYNC"));
 }
 
 #[tokio::test]
@@ -147,10 +147,10 @@ async fn rfc7162_3_1_3_the_group_decides_a_conditional_store() {
 
 #[tokio::test]
 async fn rfc7162_3_1_3_only_one_of_two_racing_conditional_stores_succeeds() {
-    let mut scene = Fixture::new().await;
-    scene.one.command("SELECT INBOX").await;
+    let mut fixture = Fixture::new().await;
+    fixture.one.command("SELECT INBOX").await;
     let claim = "UID STORE 1 (UNCHANGEDSINCE 2) +FLAGS ($Claimed)";
-    let (one, two) = tokio::join!(scene.one.command(claim), scene.two.command(claim));
+    let (one, two) = tokio::join!(fixture.one.command(claim), fixture.two.command(claim));
     let lost = one
         .iter()
         .chain(&two)
@@ -160,10 +160,13 @@ async fn rfc7162_3_1_3_only_one_of_two_racing_conditional_stores_succeeds() {
 
 #[tokio::test]
 async fn rfc7162_3_1_3_store_not_accepted_by_the_group_fails() {
-    let mut scene = Fixture::new().await;
-    scene.one.command("SELECT INBOX (CONDSTORE)").await;
-    scene.cluster.groups.plan(scene.account.group(), [Some(Fault::NotDone)]);
-    scene
+    let mut fixture = Fixture::new().await;
+    fixture.one.command("SELECT INBOX (CONDSTORE)").await;
+    fixture
+        .cluster
+        .groups
+        .queue_faults(fixture.account.group(), [Some(Fault::NotDone)]);
+    fixture
         .run(
             &[],
             "C: a STORE 1 (UNCHANGEDSINCE 2) FLAGS (a)\nS: a NO [UNAVAILABLE] …",
@@ -186,8 +189,8 @@ async fn rfc7162_3_1_4_changedsince_omits_unchanged_messages() {
         S: d BAD …
         C: e FETCH 1 UID (CHANGEDSINCE 1 CHANGEDSINCE 2)
         S: e BAD …";
-    let before = ["SELECT INBOX (CONDSTORE)", r"STORE 1 FLAGS (\Seen)"];
-    Fixture::new().await.run(&before, script).await;
+    let setup_commands = ["SELECT INBOX (CONDSTORE)", r"STORE 1 FLAGS (\Seen)"];
+    Fixture::new().await.run(&setup_commands, script).await;
 }
 
 #[tokio::test]

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use mail_model::MailboxId;
 use mailstore::front::Freshness;
-use mailstore::testing::noise;
+use mailstore::testing::incompressible_bytes;
 
 use super::condstore::Fixture;
 
@@ -21,7 +21,7 @@ fn between<'a>(line: &'a str, before: &str, after: char) -> Option<&'a str> {
 impl LocalCopy {
     fn apply_response(&mut self, answer: &[String]) {
         let number = |text: &str| text.parse::<u32>().unwrap();
-        let mut said = None;
+        let mut reported_modseq = None;
         for line in answer {
             if line.starts_with("* VANISHED") {
                 for range in line.rsplit(' ').next().unwrap().split(',') {
@@ -36,9 +36,9 @@ impl LocalCopy {
             self.modseq = self
                 .modseq
                 .max(between(line, " MODSEQ (", ')').map_or(0, number).into());
-            said = between(line, "[HIGHESTMODSEQ ", ']').map(number).or(said);
+            reported_modseq = between(line, "[HIGHESTMODSEQ ", ']').map(number).or(reported_modseq);
         }
-        self.modseq = said.map_or(self.modseq, u64::from);
+        self.modseq = reported_modseq.map_or(self.modseq, u64::from);
     }
 }
 
@@ -57,29 +57,29 @@ fn command(kind: u8, message: u8, modseq: u64) -> String {
 
 #[tokio::test]
 async fn client_cache_is_correct_after_every_reconnect() {
-    let mut scene = Fixture::new().await;
-    scene.cluster.fill(&scene.account, MailboxId(1), 200, 1);
-    scene.two.command("SELECT INBOX").await;
-    for client in [&mut scene.one, &mut scene.two] {
+    let mut fixture = Fixture::new().await;
+    fixture.cluster.fill(&fixture.account, MailboxId(1), 200, 1);
+    fixture.two.command("SELECT INBOX").await;
+    for client in [&mut fixture.one, &mut fixture.two] {
         client.command("ENABLE QRESYNC").await;
     }
-    let inbox = scene.account.mailbox(MailboxId(1), Freshness::Latest).await.unwrap();
-    let (mut ours, mut theirs) = (scene.one, scene.two);
+    let inbox = fixture.account.mailbox(MailboxId(1), Freshness::Latest).await.unwrap();
+    let (mut caching_client, mut other_client) = (fixture.one, fixture.two);
     let mut copy = LocalCopy::default();
-    for (visit, dice) in noise(100 * 15).chunks(15).enumerate() {
+    for (round, random_bytes) in incompressible_bytes(100 * 15).chunks(15).enumerate() {
         let select = format!("SELECT INBOX (QRESYNC ({} {}))", inbox.info.uid_validity, copy.modseq);
-        copy.apply_response(&ours.command(&select).await);
-        let mut truth = LocalCopy::default();
-        truth.apply_response(&ours.command("UID FETCH 1:* FLAGS").await);
-        assert_eq!(copy.flags, truth.flags, "visit {visit}");
-        for &[who, kind, message] in dice.as_chunks::<3>().0 {
+        copy.apply_response(&caching_client.command(&select).await);
+        let mut expected = LocalCopy::default();
+        expected.apply_response(&caching_client.command("UID FETCH 1:* FLAGS").await);
+        assert_eq!(copy.flags, expected.flags, "visit {round}");
+        for &[client_choice, kind, message] in random_bytes.as_chunks::<3>().0 {
             let command = command(kind, 1 + message % 6, copy.modseq);
-            if who.is_multiple_of(2) {
-                copy.apply_response(&ours.answer(&command).await);
+            if client_choice.is_multiple_of(2) {
+                copy.apply_response(&caching_client.answer(&command).await);
             } else {
-                theirs.answer(&command).await;
+                other_client.answer(&command).await;
             }
         }
-        std::mem::swap(&mut ours, &mut theirs);
+        std::mem::swap(&mut caching_client, &mut other_client);
     }
 }

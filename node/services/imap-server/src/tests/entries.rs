@@ -18,8 +18,8 @@ async fn d6_store_skips_the_log_only_if_the_latest_state_has_the_flags() {
     assert_eq!(faulty.groups.total().proposals, before);
 
     other.command("STORE 1 -FLAGS (\\Seen)").await;
-    let told = client.command("STORE 1 +FLAGS.SILENT (\\Seen)").await;
-    assert_eq!(told[told.len() - 2], "* 1 FETCH (FLAGS (\\Seen))");
+    let response = client.command("STORE 1 +FLAGS.SILENT (\\Seen)").await;
+    assert_eq!(response[response.len() - 2], "* 1 FETCH (FLAGS (\\Seen))");
     assert_eq!(other.command("NOOP").await[0], "* 1 FETCH (FLAGS (\\Seen \\Recent))");
 
     faulty.groups.set_all(Fault::NoLeader);

@@ -69,7 +69,7 @@ async fn rfc5182_2_1_the_saved_result_names_messages_in_either_numbering() {
 #[tokio::test]
 async fn rfc5182_2_1_no_and_select_empty_the_saved_result_and_bad_does_not() {
     let too_long = "x".repeat(mail_message::limits::SEARCH_KEY_BYTES_MAX + 1);
-    for (command, lines, left) in [
+    for (command, lines, remaining) in [
         ("SEARCH RETURN (SAVE) NONSENSE", 1, " 1"),
         ("SEARCH CHARSET KOI8-R ALL", 1, " 1"),
         ("SEARCH RETURN (SAVE) CHARSET KOI8-R ALL", 1, ""),
@@ -82,7 +82,7 @@ async fn rfc5182_2_1_no_and_select_empty_the_saved_result_and_bad_does_not() {
              C: b {command}
              S# {lines}
              C: c SEARCH $
-             S: * SEARCH{left}"
+             S: * SEARCH{remaining}"
         ))
         .await;
     }

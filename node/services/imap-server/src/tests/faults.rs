@@ -6,7 +6,7 @@ use mail_model::{MailboxName, Uid};
 use mailstore::front::Freshness;
 use node_testing::faults::{Fault, FaultyNode, faulty_node};
 
-use super::harness::{Client, at_the_highest_level, check};
+use super::harness::{Client, assert_store_consistent, client_at_highest_level};
 
 /// A client at a node with fault injection, with two messages in its INBOX.
 async fn faulty_node_and_client() -> (FaultyNode, Client) {
@@ -42,7 +42,7 @@ async fn p6_failure_without_effect_gets_no() {
                S: f NO [UNAVAILABLE] …"#,
         )
         .await;
-    faulty.groups.heal();
+    faulty.groups.clear_faults();
     client
         .run(
             r#"C: g FETCH 1:* FLAGS
@@ -54,7 +54,7 @@ async fn p6_failure_without_effect_gets_no() {
                S: h OK stored"#,
         )
         .await;
-    check(&faulty.node).await;
+    assert_store_consistent(&faulty.node).await;
 }
 
 #[tokio::test]
@@ -82,7 +82,7 @@ async fn p6_uncertain_outcome_gets_bye_and_no_tagged_reply() {
                 .any(|line| line.starts_with("a ") || line.starts_with("b ")),
             "{command}: {lines:?}"
         );
-        check(&faulty.node).await;
+        assert_store_consistent(&faulty.node).await;
     }
 }
 
@@ -93,11 +93,11 @@ async fn p6_uncertain_upload_never_becomes_a_message() {
     let large = vec![b'x'; 700_000];
     let answer = client.append("INBOX", &large).await;
     assert!(answer.starts_with("tag NO [UNAVAILABLE] "), "{answer}");
-    faulty.groups.heal();
+    faulty.groups.clear_faults();
     client
         .run("C: a STATUS INBOX (MESSAGES)\nS: * STATUS INBOX (MESSAGES 2)\nS: a OK …")
         .await;
-    check(&faulty.node).await;
+    assert_store_consistent(&faulty.node).await;
 }
 
 #[tokio::test]
@@ -108,7 +108,7 @@ async fn p6_multiappend_is_atomic_under_uncertain_outcomes() {
     client
         .run("C: a APPEND INBOX {5}\nS: + go on\nC: 12345 {5}\nS: + go on\nC: 12345\nS: a NO [UNAVAILABLE] …")
         .await;
-    faulty.groups.heal();
+    faulty.groups.clear_faults();
     client
         .run("C: b STATUS INBOX (MESSAGES)\nS: * STATUS INBOX (MESSAGES 2)\nS: b OK …")
         .await;
@@ -129,12 +129,12 @@ async fn p6_multiappend_is_atomic_under_uncertain_outcomes() {
     let bye = lines.last().expect("a line");
     assert!(bye.starts_with("* BYE [UNAVAILABLE] "), "{lines:?}");
     assert!(!lines.iter().any(|line| line.starts_with("c ")), "{lines:?}");
-    faulty.groups.heal();
+    faulty.groups.clear_faults();
     let mut client = Client::logged_in(&faulty.node.services).await;
     client
         .run("C: d STATUS INBOX (MESSAGES)\nS: * STATUS INBOX (MESSAGES 4)\nS: d OK …")
         .await;
-    check(&faulty.node).await;
+    assert_store_consistent(&faulty.node).await;
 }
 
 #[tokio::test]
@@ -156,9 +156,9 @@ async fn p1_ok_waits_for_the_group() {
             tokio::task::yield_now().await;
         }
         // All other tasks have run many times, and the session still has not replied.
-        let early = tokio::time::timeout(Duration::from_millis(50), client.line()).await;
-        assert!(early.is_err(), "{command}: {early:?}");
-        faulty.groups.heal();
+        let early_reply = tokio::time::timeout(Duration::from_millis(50), client.line()).await;
+        assert!(early_reply.is_err(), "{command}: {early_reply:?}");
+        faulty.groups.clear_faults();
         faulty.groups.release_one();
         loop {
             let line = client.line().await.expect("an answer");
@@ -168,7 +168,7 @@ async fn p1_ok_waits_for_the_group() {
             }
         }
     }
-    check(&faulty.node).await;
+    assert_store_consistent(&faulty.node).await;
 }
 
 #[tokio::test]
@@ -190,7 +190,7 @@ async fn failed_read_gets_a_temporary_error() {
              S: e NO [UNAVAILABLE] …",
         )
         .await;
-    faulty.groups.heal();
+    faulty.groups.clear_faults();
     client.command("SELECT INBOX").await;
 }
 
@@ -205,7 +205,7 @@ async fn idle_retries_updates_that_could_not_be_read() {
     while faulty.groups.total().refused_reads == before {
         tokio::task::yield_now().await;
     }
-    faulty.groups.heal();
+    faulty.groups.clear_faults();
     idler
         .run("S: * 1 FETCH (FLAGS (\\Flagged \\Recent))\nC: DONE\nS: a OK no longer idle")
         .await;
@@ -214,7 +214,7 @@ async fn idle_retries_updates_that_could_not_be_read() {
 #[tokio::test]
 async fn m11_permanently_removed_message_gets_expungeissued() {
     let (faulty, mut client) = faulty_node_and_client().await;
-    faulty.groups.set_all(Fault::BlobsGone { after: 0 });
+    faulty.groups.set_all(Fault::BlobsGone { good_reads: 0 });
     client
         .run(
             "C: a FETCH 1:2 (UID BODY.PEEK[])
@@ -230,7 +230,7 @@ async fn m11_permanently_removed_message_gets_expungeissued() {
 #[tokio::test]
 async fn damaged_message_is_not_reported_expunged_and_blocks_no_other() {
     let (faulty, mut client) = faulty_node_and_client().await;
-    faulty.groups.set_all(Fault::BlobsDamaged { after: 0 });
+    faulty.groups.set_all(Fault::BlobsDamaged { good_reads: 0 });
     client
         .run(
             "C: a FETCH 1:2 BODY.PEEK[]
@@ -239,7 +239,7 @@ async fn damaged_message_is_not_reported_expunged_and_blocks_no_other() {
              S: a NO [CORRUPTION] some of the messages are damaged, …",
         )
         .await;
-    faulty.groups.set_all(Fault::BlobsDamaged { after: 1 });
+    faulty.groups.set_all(Fault::BlobsDamaged { good_reads: 1 });
     client
         .run(
             "C: b FETCH 1:2 (UID BODY.PEEK[HEADER])
@@ -257,7 +257,7 @@ async fn damaged_message_is_not_reported_expunged_and_blocks_no_other() {
 async fn a_literal_that_cannot_be_finished_ends_the_session() {
     let (faulty, mut client) = faulty_node_and_client().await;
     // All five pieces pass the check before the literal, and are missing when they are read again.
-    faulty.groups.set_all(Fault::BlobsGone { after: 5 });
+    faulty.groups.set_all(Fault::BlobsGone { good_reads: 5 });
     client
         .run("C: a FETCH 2 BODY.PEEK[]\nS: * 2 FETCH (BODY[] {1048590}")
         .await;
@@ -281,7 +281,7 @@ async fn silent_store_reverted_by_another_client_is_reported() {
     faulty.groups.set_all(Fault::Unreadable);
     client.run("C: a STORE 1 +FLAGS.SILENT (\\Seen)\nS: a OK stored").await;
     other.command(r"STORE 1 -FLAGS (\Seen)").await;
-    faulty.groups.heal();
+    faulty.groups.clear_faults();
     client
         .run("C: b NOOP\nS: * 1 FETCH (FLAGS (\\Recent))\nS: b OK done\nC: c NOOP\nS: c OK done")
         .await;
@@ -289,7 +289,7 @@ async fn silent_store_reverted_by_another_client_is_reported() {
 
 #[tokio::test]
 async fn copy_by_number_rejects_expunged_message_before_feed_reports_it() {
-    let (_nodes, cluster, account, mut client) = at_the_highest_level().await;
+    let (_nodes, cluster, account, mut client) = client_at_highest_level().await;
     client.append("INBOX", b"Subject: 1\r\n\r\n").await;
     client.append("INBOX", b"Subject: 2\r\n\r\n").await;
     client.command("SELECT INBOX").await;

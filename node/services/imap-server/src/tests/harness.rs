@@ -49,13 +49,13 @@ impl Client {
 
     /// Connects a client over the connection that `connect` builds.
     pub(super) fn connect_with(services: &TestServices, connect: impl FnOnce(DuplexStream) -> Connection) -> Self {
-        let (ours, theirs) = tokio::io::duplex(STREAM_BYTES);
-        tokio::spawn(serve(connect(theirs), context(services)));
-        Self::over(Box::new(ours))
+        let (client_end, server_end) = tokio::io::duplex(STREAM_BYTES);
+        tokio::spawn(serve(connect(server_end), context(services)));
+        Self::from_stream(Box::new(client_end))
     }
 
     /// Creates a client on the client end of a stream.
-    pub(super) fn over(stream: Box<dyn Stream>) -> Self {
+    pub(super) fn from_stream(stream: Box<dyn Stream>) -> Self {
         let (reader, writer) = tokio::io::split(stream);
         let reader = BufReader::new(reader);
         Self { reader, writer }
@@ -185,23 +185,23 @@ impl Client {
 
 /// Runs a transcript; panics where client and session disagree.
 pub(super) async fn run(clients: &mut [&mut Client], script: &str) {
-    for (at, line) in script.lines().enumerate() {
+    for (index, line) in script.lines().enumerate() {
         let line = line.trim_start();
         if line.is_empty() {
             continue;
         }
-        let place = format!("line {} of the transcript: {line}", at + 1);
+        let location = format!("line {} of the transcript: {line}", index + 1);
         let (number, line) = match line.as_bytes()[0] {
             digit @ b'1'..=b'9' => (usize::from(digit - b'1'), &line[1..]),
             _ => (0, line),
         };
         let (kind, text) = line.split_at(2);
         let text = text.strip_prefix(' ').unwrap_or(text);
-        step(clients[number], kind, text, &place).await;
+        step(clients[number], kind, text, &location).await;
     }
 }
 
-async fn step(client: &mut Client, kind: &str, text: &str, place: &str) {
+async fn step(client: &mut Client, kind: &str, text: &str, location: &str) {
     match kind {
         "C:" => client.send(format!("{text}\r\n").as_bytes()).await,
         "C=" => client.send(unescape(text).as_bytes()).await,
@@ -213,19 +213,19 @@ async fn step(client: &mut Client, kind: &str, text: &str, place: &str) {
         }
         "S:" => {
             let line = client.line().await;
-            let line = line.unwrap_or_else(|| panic!("the session ended before {place}"));
-            assert!(matches(&line, text), "got {line:?} at {place}");
+            let line = line.unwrap_or_else(|| panic!("the session ended before {location}"));
+            assert!(matches(&line, text), "got {line:?} at {location}");
         }
-        "S!" => assert_eq!(client.line().await, None, "at {place}"),
+        "S!" => assert_eq!(client.line().await, None, "at {location}"),
         "S#" => {
             for _ in 0..text.parse().expect("a number of lines") {
                 client
                     .line()
                     .await
-                    .unwrap_or_else(|| panic!("the session ended before {place}"));
+                    .unwrap_or_else(|| panic!("the session ended before {location}"));
             }
         }
-        _ => panic!("what is {place}"),
+        _ => panic!("what is {location}"),
     }
 }
 
@@ -238,8 +238,8 @@ fn matches(line: &str, pattern: &str) -> bool {
     match pattern.split_once('…') {
         None => line == pattern,
         Some((head, rest)) => line.strip_prefix(head).is_some_and(|line| {
-            let starts = (0..=line.len()).filter(|at| line.is_char_boundary(*at));
-            starts.into_iter().any(|at| matches(&line[at..], rest))
+            let starts = (0..=line.len()).filter(|offset| line.is_char_boundary(*offset));
+            starts.into_iter().any(|offset| matches(&line[offset..], rest))
         }),
     }
 }
@@ -264,19 +264,19 @@ pub(crate) async fn account(node: &TestNode) -> Account {
 }
 
 /// Returns a client whose account is in a mail group at the highest level. The returned nodes must outlive the client.
-pub(super) async fn at_the_highest_level() -> ((TestNode, OtherNode), Cluster, Account, Client) {
+pub(super) async fn client_at_highest_level() -> ((TestNode, OtherNode), Cluster, Account, Client) {
     let node = node_with_accounts(1).await;
-    let known = account(&node).await;
-    let cluster = Cluster::new(&[known.group()]);
-    let account = cluster.mailstore().account(known.id(), known.group());
+    let base_account = account(&node).await;
+    let cluster = Cluster::new(&[base_account.group()]);
+    let account = cluster.mailstore().account(base_account.id(), base_account.group());
     account.ensure(None).await.unwrap();
-    let front = OtherNode::over(&node, cluster.groups.clone());
-    let client = Client::logged_in(&front.services).await;
-    ((node, front), cluster, account, client)
+    let front_node = OtherNode::with_group_client(&node, cluster.groups.clone());
+    let client = Client::logged_in(&front_node.services).await;
+    ((node, front_node), cluster, account, client)
 }
 
 /// Asserts that the store's own check finds no problem.
-pub(super) async fn check(node: &TestNode) {
+pub(super) async fn assert_store_consistent(node: &TestNode) {
     let report = account(node).await.check().await.expect("checks");
     assert!(report.findings.is_empty(), "{:?}", report.findings);
 }

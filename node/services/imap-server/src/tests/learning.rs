@@ -2,10 +2,10 @@
 
 use std::collections::HashMap;
 
-use node_testing::node_that_screens;
+use node_testing::node_with_screening;
 use screening::filters::testing::{Behavior, FakeSpamd, inbound_with};
 use screening::learning::FilterTrainer;
-use screening::learning::limits::{ACCOUNT_LESSONS_MAX, LEARN_AFTER};
+use screening::learning::limits::{ACCOUNT_TRAINING_MESSAGES_MAX, TRAINING_DELAY};
 use tokio::time::Instant;
 
 use super::harness::Client;
@@ -13,7 +13,7 @@ use super::harness::Client;
 #[tokio::test]
 async fn only_moves_into_or_out_of_junk_train_and_training_is_deferred() {
     let spamd = FakeSpamd::start(Behavior::Healthy).await;
-    let node = node_that_screens(inbound_with(&[&spamd], &format!("learn_hosts = [{}]", spamd.host())), 1).await;
+    let node = node_with_screening(inbound_with(&[&spamd], &format!("learn_hosts = [{}]", spamd.host())), 1).await;
     let (teacher, mut given) = (
         FilterTrainer(node.services.screening.clone(), node.services.directory.clone()),
         HashMap::new(),
@@ -42,17 +42,22 @@ async fn only_moves_into_or_out_of_junk_train_and_training_is_deferred() {
         ("INBOX", "MOVE * Archive", ""),
     ];
     for (number, (from, commands, expected)) in cases.into_iter().enumerate() {
-        let (message, began) = (format!("Subject: {number}\r\n\r\ntext\r\n"), Instant::now());
+        let (message, start) = (format!("Subject: {number}\r\n\r\ntext\r\n"), Instant::now());
         client.append(from, message.as_bytes()).await;
         for command in format!("SELECT {from}|{commands}").split('|') {
             client.command(command).await;
         }
-        teacher.round(began + LEARN_AFTER / 2, &mut given).await;
+        teacher.train_due_moves(start + TRAINING_DELAY / 2, &mut given).await;
         assert!(spamd.requests.lock().unwrap().is_empty());
-        teacher.round(Instant::now() + LEARN_AFTER, &mut given).await;
-        let asked = std::mem::take(&mut *spamd.requests.lock().unwrap());
-        assert!(asked.iter().all(|question| question.ends_with(&message)), "{asked:?}");
-        let classes = asked
+        teacher
+            .train_due_moves(Instant::now() + TRAINING_DELAY, &mut given)
+            .await;
+        let requests = std::mem::take(&mut *spamd.requests.lock().unwrap());
+        assert!(
+            requests.iter().all(|question| question.ends_with(&message)),
+            "{requests:?}"
+        );
+        let classes = requests
             .iter()
             .flat_map(|question| question.lines().find_map(|line| line.strip_prefix("Message-class: ")));
         assert_eq!(Vec::from_iter(classes).join(" "), expected, "{from}: {commands}");
@@ -60,9 +65,11 @@ async fn only_moves_into_or_out_of_junk_train_and_training_is_deferred() {
 
     given
         .values_mut()
-        .for_each(|lessons| *lessons = ACCOUNT_LESSONS_MAX - 1);
+        .for_each(|lessons| *lessons = ACCOUNT_TRAINING_MESSAGES_MAX - 1);
     client.command("MOVE 1:* Junk").await;
-    teacher.round(Instant::now() + LEARN_AFTER, &mut given).await;
+    teacher
+        .train_due_moves(Instant::now() + TRAINING_DELAY, &mut given)
+        .await;
     assert_eq!(
         spamd.requests.lock().unwrap().len(),
         1,

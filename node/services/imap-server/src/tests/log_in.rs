@@ -179,20 +179,20 @@ async fn closing_account_or_changing_password_ends_affected_sessions() {
         .change(DisableAccount { account })
         .await
         .expect("disables");
-    let good_bye = "S: * BYE the owner or an administrator ended this session, log in again\nS! closed";
-    waiting.run(good_bye).await;
-    idling.run(good_bye).await;
+    let bye_script = "S: * BYE the owner or an administrator ended this session, log in again\nS! closed";
+    waiting.run(bye_script).await;
+    idling.run(bye_script).await;
     services
         .directory
         .change(EnableAccount { account })
         .await
         .expect("enables");
-    let mut later = Client::selected(services).await;
+    let mut later_client = Client::selected(services).await;
     let password = Secret::new("another".to_owned());
     let credentials = services.auth.make_credentials(&password).await.expect("makes");
     let command = SetCredentials { account, credentials };
     services.directory.change(command).await.expect("changes");
-    later.run(good_bye).await;
+    later_client.run(bye_script).await;
     other.run("C: b NOOP\nS: b OK done").await;
 }
 

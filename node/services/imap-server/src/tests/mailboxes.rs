@@ -2,7 +2,7 @@
 
 use node_testing::node_with_accounts;
 
-use super::harness::{Client, check, node_and_client};
+use super::harness::{Client, assert_store_consistent, node_and_client};
 
 #[tokio::test]
 async fn new_account_has_default_mailboxes_with_special_uses() {
@@ -96,7 +96,7 @@ async fn mailboxes_are_made_renamed_and_deleted() {
                S: u OK that is all"#,
         )
         .await;
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 #[tokio::test]
@@ -216,7 +216,7 @@ async fn select_shows_what_rfc_3501_asks_for() {
                S: l BAD …"#,
         )
         .await;
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 #[tokio::test]
@@ -267,7 +267,7 @@ async fn renaming_inbox_moves_its_messages_and_keeps_inbox() {
                S: c OK that is all"#,
         )
         .await;
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 #[tokio::test]

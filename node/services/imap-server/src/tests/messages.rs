@@ -1,6 +1,6 @@
 //! Messages: APPEND, STORE, COPY, MOVE, EXPUNGE and the simple items of FETCH.
 
-use super::harness::{account, check, node_and_client};
+use super::harness::{account, assert_store_consistent, node_and_client};
 
 #[tokio::test]
 async fn append_keeps_flags_and_date_and_returns_the_uid() {
@@ -24,7 +24,7 @@ async fn append_keeps_flags_and_date_and_returns_the_uid() {
                S: c OK [APPENDUID … 2] appended"#,
         )
         .await;
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 #[tokio::test]
@@ -109,7 +109,7 @@ async fn store_reports_flags_unless_silent() {
                S: i OK stored"#,
         )
         .await;
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 #[tokio::test]
@@ -164,7 +164,7 @@ async fn copy_returns_copyuid() {
                S: h OK that is all"#,
         )
         .await;
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 #[tokio::test]
@@ -200,7 +200,7 @@ async fn move_reports_copyuid_before_expunges() {
                S: f OK that is all"#,
         )
         .await;
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 #[tokio::test]
@@ -249,7 +249,7 @@ async fn expunge_removes_deleted_and_uid_expunge_only_the_given_uids() {
                S: l OK that is all"#,
         )
         .await;
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 #[tokio::test]

@@ -6,25 +6,25 @@ use mail_model::limits::{ENTRIES_PER_MAILBOX, ENTRY_VALUE_BYTES_MAX};
 use super::condstore::Fixture;
 
 /// Runs a transcript, and then the store's consistency check.
-async fn run(before: &[&str], script: &str) {
-    let mut scene = Fixture::new().await;
-    scene.run(before, script).await;
-    scene.cluster.check(scene.account.group(), &[scene.account.id()]);
+async fn run(setup_commands: &[&str], script: &str) {
+    let mut fixture = Fixture::new().await;
+    fixture.run(setup_commands, script).await;
+    fixture.cluster.check(fixture.account.group(), &[fixture.account.id()]);
 }
 
 #[tokio::test]
 async fn rfc5464_1_metadata_is_offered_once_the_group_has_the_level() {
-    let mut scene = Fixture::new().await;
-    assert!(scene.one.command("CAPABILITY").await[0].contains(" METADATA LIST-METADATA"));
-    scene.cluster.set_level(scene.account.group(), Level::SCREENING);
-    assert!(!scene.one.command("CAPABILITY").await[0].contains("METADATA"));
+    let mut fixture = Fixture::new().await;
+    assert!(fixture.one.command("CAPABILITY").await[0].contains(" METADATA LIST-METADATA"));
+    fixture.cluster.set_level(fixture.account.group(), Level::SCREENING);
+    assert!(!fixture.one.command("CAPABILITY").await[0].contains("METADATA"));
     let script = r#"C: a GETMETADATA "" /shared/admin
         S: a NO [CANNOT] … holdfast upgrade finish
         C: b SETMETADATA INBOX (/private/comment "x")
         S: b NO [CANNOT] … holdfast upgrade finish
         C: c LIST "" % RETURN (METADATA (/private/comment))
         S: c NO [CANNOT] …"#;
-    scene.run(&[], script).await;
+    fixture.run(&[], script).await;
 }
 
 #[tokio::test]
@@ -53,7 +53,7 @@ async fn rfc5464_4_2_and_4_3_what_is_set_at_one_node_is_read_at_another() {
 
 #[tokio::test]
 async fn rfc5464_3_2_and_5_wrong_names_and_forms_are_bad() {
-    let mut scene = Fixture::new().await;
+    let mut fixture = Fixture::new().await;
     for command in [
         "GETMETADATA INBOX",
         "GETMETADATA INBOX ()",
@@ -71,7 +71,7 @@ async fn rfc5464_3_2_and_5_wrong_names_and_forms_are_bad() {
         "SETMETADATA INBOX (/private/a atom)",
         "SETMETADATA INBOX (/private/a {1+}\r\n\0)",
     ] {
-        assert!(scene.one.answer(command).await[0].starts_with("tag BAD"), "{command}");
+        assert!(fixture.one.answer(command).await[0].starts_with("tag BAD"), "{command}");
     }
 }
 
@@ -110,7 +110,7 @@ async fn rfc5464_4_2_1_and_4_2_2_maxsize_and_depth_choose_among_entries() {
 
 #[tokio::test]
 async fn rfc5464_4_1_rename_moves_entries_and_copies_those_of_inbox() {
-    let before = [
+    let setup_commands = [
         "CREATE a/b",
         r#"SETMETADATA a (/shared/x "a")"#,
         r#"SETMETADATA a/b (/shared/x "b")"#,
@@ -142,19 +142,19 @@ async fn rfc5464_4_1_rename_moves_entries_and_copies_those_of_inbox() {
         S: e OK …
         C: f LIST "" % RETURN (METADATA ())
         S: f BAD …"#;
-    run(&before, script).await;
+    run(&setup_commands, script).await;
 }
 
 #[tokio::test]
 async fn rfc5464_4_3_limits_refuse_the_whole_command() {
-    let mut scene = Fixture::new().await;
+    let mut fixture = Fixture::new().await;
     let set = |numbers: std::ops::Range<usize>, value: &str| {
         let entries: Vec<_> = numbers.map(|number| format!("/shared/{number} {value}")).collect();
         format!("SETMETADATA INBOX ({})", entries.join(" "))
     };
     let literal = |octets: usize| format!("{{{octets}+}}\r\n{}", "x".repeat(octets));
     let largest = literal(ENTRY_VALUE_BYTES_MAX);
-    scene.one.command(&set(0..ENTRIES_PER_MAILBOX, "\"\"")).await;
+    fixture.one.command(&set(0..ENTRIES_PER_MAILBOX, "\"\"")).await;
     for (command, code) in [
         (
             set(0..1, &literal(ENTRY_VALUE_BYTES_MAX + 1)),
@@ -169,17 +169,21 @@ async fn rfc5464_4_3_limits_refuse_the_whole_command() {
         (set(0..ENTRIES_PER_MAILBOX + 1, "NIL"), "METADATA TOOMANY"),
         (format!("GETMETADATA INBOX /shared/{}", "x".repeat(256)), "LIMIT"),
     ] {
-        let answer = scene.one.answer(&command).await;
+        let answer = fixture.one.answer(&command).await;
         assert!(answer[0].starts_with(&format!("tag NO [{code}]")), "{answer:?}");
     }
-    let unchanged = scene.one.command("GETMETADATA INBOX (/shared/0 /shared/1)").await;
+    let unchanged = fixture.one.command("GETMETADATA INBOX (/shared/0 /shared/1)").await;
     assert_eq!(unchanged[0], r#"* METADATA INBOX (/shared/0 "" /shared/1 "")"#);
     // More than one page of values.
     for first in [0, 3, 6] {
-        scene.one.command(&set(first..first + 3, &largest)).await;
+        fixture.one.command(&set(first..first + 3, &largest)).await;
     }
-    let all = scene.one.command("GETMETADATA (DEPTH 1) INBOX /shared").await.concat();
-    let count = |text: &str| all.matches(text).count();
+    let response = fixture
+        .one
+        .command("GETMETADATA (DEPTH 1) INBOX /shared")
+        .await
+        .concat();
+    let count = |text: &str| response.matches(text).count();
     assert_eq!(
         (count("/shared/"), count("x")),
         (ENTRIES_PER_MAILBOX, 9 * ENTRY_VALUE_BYTES_MAX)

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::harness::{at_the_highest_level, node_and_client};
+use super::harness::{client_at_highest_level, node_and_client};
 
 /// The text in the parentheses after `name`.
 fn id(lines: &[String], name: &str) -> String {
@@ -64,7 +64,7 @@ async fn rfc8474_5_and_6_copies_share_emailid_and_replies_share_threadid() {
 
 #[tokio::test]
 async fn rfc8514_4_copy_gets_a_new_savedate() {
-    let (_nodes, cluster, account, mut client) = at_the_highest_level().await;
+    let (_nodes, cluster, account, mut client) = client_at_highest_level().await;
     client
         .append(r#"INBOX "01-Jan-2001 00:00:00 +0000""#, b"Subject: x\r\n\r\n")
         .await;

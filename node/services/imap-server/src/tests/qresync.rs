@@ -4,25 +4,25 @@ use std::time::Duration;
 
 use mail_model::MailboxId;
 use mailstore::front::Freshness;
-use mailstore::limits::TOMBSTONE_MS;
+use mailstore::limits::TOMBSTONE_TTL_MS;
 
 use super::condstore::Fixture;
 
 impl Fixture {
     /// The other client flags UID 1 (MODSEQ 6) and expunges 2 and 4 (MODSEQ 8).
     async fn after_changes() -> Self {
-        let mut scene = Self::new().await;
+        let mut fixture = Self::new().await;
         for command in [r"STORE 1 FLAGS (\Seen)", r"STORE 2,4 FLAGS (\Deleted)", "EXPUNGE"] {
-            scene.two.command(command).await;
+            fixture.two.command(command).await;
         }
-        scene.one.command("ENABLE QRESYNC").await;
-        scene
+        fixture.one.command("ENABLE QRESYNC").await;
+        fixture
     }
 
     /// The message updates that SELECT sends to a client whose QRESYNC state is `client_state`.
-    async fn resync(&mut self, known: &str) -> Vec<String> {
+    async fn resync(&mut self, client_state: &str) -> Vec<String> {
         let inbox = self.account.mailbox(MailboxId(1), Freshness::Latest).await.unwrap();
-        let select = format!("SELECT INBOX (QRESYNC ({} {known}))", inbox.info.uid_validity);
+        let select = format!("SELECT INBOX (QRESYNC ({} {client_state}))", inbox.info.uid_validity);
         let mut lines = self.one.command(&select).await;
         lines.retain(|line| line.contains("VANISHED") || line.contains("FETCH"));
         lines
@@ -38,7 +38,7 @@ impl Fixture {
     }
 }
 
-const FIRST: &str = r"* 1 FETCH (UID 1 FLAGS (\Seen) MODSEQ (6))";
+const FIRST_MESSAGE_FETCH: &str = r"* 1 FETCH (UID 1 FLAGS (\Seen) MODSEQ (6))";
 
 #[tokio::test]
 async fn rfc7162_3_2_3_qresync_must_be_enabled() {
@@ -55,42 +55,51 @@ async fn rfc7162_3_2_3_qresync_must_be_enabled() {
 
 #[tokio::test]
 async fn rfc7162_3_2_5_select_reports_changes_after_a_month() {
-    let mut scene = Fixture::after_changes().await;
-    scene.advance_time(Duration::from_hours(31 * 24)).await;
-    assert_eq!(scene.resync("5").await, ["* VANISHED (EARLIER) 2,4", FIRST]);
-    assert_eq!(scene.resync("6").await, ["* VANISHED (EARLIER) 2,4"]);
-    assert_eq!(scene.resync("5 3:* (1,3 1,3)").await, ["* VANISHED (EARLIER) 4"]);
-    assert_eq!(scene.resync("5 (1 1)").await.len(), 2);
-    assert_eq!(scene.resync("8").await, [""; 0]);
-    let other_life = scene.one.command("SELECT INBOX (QRESYNC (1 5))").await;
-    assert!(!other_life.concat().contains("VANISHED"), "{other_life:?}");
+    let mut fixture = Fixture::after_changes().await;
+    fixture.advance_time(Duration::from_hours(31 * 24)).await;
+    assert_eq!(
+        fixture.resync("5").await,
+        ["* VANISHED (EARLIER) 2,4", FIRST_MESSAGE_FETCH]
+    );
+    assert_eq!(fixture.resync("6").await, ["* VANISHED (EARLIER) 2,4"]);
+    assert_eq!(fixture.resync("5 3:* (1,3 1,3)").await, ["* VANISHED (EARLIER) 4"]);
+    assert_eq!(fixture.resync("5 (1 1)").await.len(), 2);
+    assert_eq!(fixture.resync("8").await, [""; 0]);
+    let other_uid_validity = fixture.one.command("SELECT INBOX (QRESYNC (1 5))").await;
+    assert!(
+        !other_uid_validity.concat().contains("VANISHED"),
+        "{other_uid_validity:?}"
+    );
     for wrong in ["", "1", "0 5", "1 5 $", "1 5 1 (1)"] {
-        let answer = scene.one.answer(&format!("SELECT INBOX (QRESYNC ({wrong}))")).await;
+        let answer = fixture.one.answer(&format!("SELECT INBOX (QRESYNC ({wrong}))")).await;
         assert!(answer[0].starts_with("tag BAD"), "{wrong}: {answer:?}");
     }
 }
 
 #[tokio::test]
 async fn rfc7162_3_2_5_client_older_than_tombstones_gets_full_resync() {
-    let mut scene = Fixture::after_changes().await;
-    scene.advance_time(Duration::from_millis(TOMBSTONE_MS + 1)).await;
+    let mut fixture = Fixture::after_changes().await;
+    fixture.advance_time(Duration::from_millis(TOMBSTONE_TTL_MS + 1)).await;
     let third = "* 2 FETCH (UID 3 FLAGS () MODSEQ (4))";
-    assert_eq!(scene.resync("7").await, ["* VANISHED (EARLIER) 2,4", FIRST, third]);
-    assert_eq!(scene.resync("7 3:9").await, ["* VANISHED (EARLIER) 4", third]);
-    assert_eq!(scene.resync("8").await, [""; 0]);
+    assert_eq!(
+        fixture.resync("7").await,
+        ["* VANISHED (EARLIER) 2,4", FIRST_MESSAGE_FETCH, third]
+    );
+    assert_eq!(fixture.resync("7 3:9").await, ["* VANISHED (EARLIER) 4", third]);
+    assert_eq!(fixture.resync("8").await, [""; 0]);
 }
 
 #[tokio::test]
 async fn rfc7162_3_2_5_changes_spanning_several_pages_are_all_reported() {
-    let mut scene = Fixture::after_changes().await;
-    scene.cluster.fill(&scene.account, MailboxId(1), 5_000, 1);
-    let every_other: Vec<_> = (0..400).map(|at| (10 + 2 * at).to_string()).collect();
-    scene.two.command("NOOP").await;
-    scene
+    let mut fixture = Fixture::after_changes().await;
+    fixture.cluster.fill(&fixture.account, MailboxId(1), 5_000, 1);
+    let every_other: Vec<_> = (0..400).map(|index| (10 + 2 * index).to_string()).collect();
+    fixture.two.command("NOOP").await;
+    fixture
         .two
         .command(&format!("UID MOVE {} Trash", every_other.join(",")))
         .await;
-    let lines = scene.resync("8").await;
+    let lines = fixture.resync("8").await;
     let vanished: Vec<_> = lines
         .iter()
         .map_while(|line| line.strip_prefix("* VANISHED (EARLIER) "))
@@ -104,7 +113,7 @@ async fn rfc7162_3_2_6_fetch_reports_vanished_uids_including_the_last() {
     let script = format!(
         "C: a UID FETCH 1:* FLAGS (CHANGEDSINCE 5 VANISHED)
         S: * VANISHED (EARLIER) 2,4
-        S: {FIRST}
+        S: {FIRST_MESSAGE_FETCH}
         S: a OK …
         C: b UID FETCH 2:3 FLAGS (VANISHED CHANGEDSINCE 5)
         S: * VANISHED (EARLIER) 2
@@ -128,8 +137,8 @@ async fn rfc7162_3_2_7_to_3_2_9_vanished_takes_the_place_of_expunge() {
         S: b OK [HIGHESTMODSEQ 8] moved
         C: c CLOSE
         S: c OK closed";
-    let before = ["ENABLE QRESYNC", "SELECT INBOX", r"STORE 1:3 FLAGS (\Deleted)"];
-    Fixture::new().await.run(&before, script).await;
+    let setup_commands = ["ENABLE QRESYNC", "SELECT INBOX", r"STORE 1:3 FLAGS (\Deleted)"];
+    Fixture::new().await.run(&setup_commands, script).await;
 }
 
 #[tokio::test]

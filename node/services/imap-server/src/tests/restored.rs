@@ -16,7 +16,7 @@ impl RestoreSpace for Unlimited {
 
 impl Fixture {
     async fn restore_inbox(&self, is_shown: bool) {
-        let (top, kept_ms) = ("Restored".to_owned(), 1_000_000);
+        let (top, retention_ms) = ("Restored".to_owned(), 1_000_000);
         let filter = RestoreFilter {
             folders: vec![name("INBOX")],
             ..RestoreFilter::default()
@@ -25,7 +25,7 @@ impl Fixture {
             &self.account,
             RestoreMode::Beside {
                 top,
-                lifetime_ms: kept_ms,
+                lifetime_ms: retention_ms,
                 is_visible: is_shown,
             },
         );
@@ -37,7 +37,7 @@ impl Fixture {
     }
 
     /// How many lines of the answer name a restored folder.
-    async fn restored_in(&mut self, command: &str) -> usize {
+    async fn count_restored_lines(&mut self, command: &str) -> usize {
         let lines = self.one.command(command).await;
         lines.iter().filter(|line| line.contains("Restored")).count()
     }
@@ -45,10 +45,10 @@ impl Fixture {
 
 #[tokio::test]
 async fn restored_folders_are_hidden_until_shown_and_reject_new_mail() {
-    let mut scene = Fixture::new().await;
+    let mut fixture = Fixture::new().await;
     let events = "(MessageNew MessageExpunge MailboxName)";
-    scene.one.command(&format!("NOTIFY SET (personal {events})")).await;
-    scene.restore_inbox(false).await;
+    fixture.one.command(&format!("NOTIFY SET (personal {events})")).await;
+    fixture.restore_inbox(false).await;
     for (command, lines) in [
         ("NOOP", 0),
         ("LIST \"\" *", 0),
@@ -63,12 +63,12 @@ async fn restored_folders_are_hidden_until_shown_and_reject_new_mail() {
         (&format!("NOTIFY SET STATUS (subtree Restored {events})"), 1),
         ("NOTIFY NONE", 0),
     ] {
-        assert_eq!(scene.restored_in(command).await, lines, "{command}");
+        assert_eq!(fixture.count_restored_lines(command).await, lines, "{command}");
     }
-    scene.restore_inbox(true).await;
+    fixture.restore_inbox(true).await;
     for command in ["LIST \"\" *", "LSUB \"\" *"] {
-        assert_eq!(scene.restored_in(command).await, 2, "{command}");
+        assert_eq!(fixture.count_restored_lines(command).await, 2, "{command}");
     }
     let refused = "C: a MOVE 1 Restored/INBOX\nS: a NO [CANNOT] …\nC: b CREATE Restored/New\nS: b NO [CANNOT] …";
-    scene.two.run(refused).await;
+    fixture.two.run(refused).await;
 }

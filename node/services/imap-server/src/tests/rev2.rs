@@ -42,24 +42,24 @@ async fn rfc9051_6_3_2_select_has_list_and_closed_and_neither_recent_nor_unseen(
         S: g BAD …"#;
     // Older levels have no query for one name.
     for level in [Level::SCREENING, Level::MAX_SUPPORTED] {
-        let mut scene = Fixture::new().await;
-        scene.cluster.set_level(scene.account.group(), level);
-        scene.run(&["CREATE Sent/old", "SUBSCRIBE Sent"], script).await;
+        let mut fixture = Fixture::new().await;
+        fixture.cluster.set_level(fixture.account.group(), level);
+        fixture.run(&["CREATE Sent/old", "SUBSCRIBE Sent"], script).await;
     }
 }
 
 #[tokio::test]
 async fn rfc9051_2_3_2_recent_is_neither_shown_nor_claimed() {
-    let mut scene = Fixture::new().await;
-    scene.cluster.fill(&scene.account, MailboxId(1), 1, 10);
-    scene
+    let mut fixture = Fixture::new().await;
+    fixture.cluster.fill(&fixture.account, MailboxId(1), 1, 10);
+    fixture
         .run(
             &[ENABLE, "EXAMINE INBOX"],
             "C: a FETCH 5 FLAGS\nS: * 5 FETCH (FLAGS ())\nS: a OK …",
         )
         .await;
-    scene.one.command("SELECT INBOX").await;
-    scene.cluster.fill(&scene.account, MailboxId(1), 1, 10);
+    fixture.one.command("SELECT INBOX").await;
+    fixture.cluster.fill(&fixture.account, MailboxId(1), 1, 10);
     let script = r"C: b NOOP
         S: * 6 EXISTS
         S: b OK …
@@ -77,7 +77,7 @@ async fn rfc9051_2_3_2_recent_is_neither_shown_nor_claimed() {
         2S# 2
         2C: g FETCH 7 FLAGS
         2S: * 7 FETCH (FLAGS ())";
-    scene.run(&[], script).await;
+    fixture.run(&[], script).await;
 }
 
 #[tokio::test]
@@ -163,22 +163,22 @@ async fn rfc9051_6_4_8_and_6_3_11_move_has_copyuid_first_and_status_has_deleted_
         S: b OK …
         C: c STATUS Trash (DELETED SIZE)
         S: * STATUS Trash (DELETED 1 SIZE 10)";
-    let before = [ENABLE, "SELECT INBOX", r"STORE 2 FLAGS \Deleted"];
-    Fixture::new().await.run(&before, script).await;
+    let setup_commands = [ENABLE, "SELECT INBOX", r"STORE 2 FLAGS \Deleted"];
+    Fixture::new().await.run(&setup_commands, script).await;
 }
 
 #[tokio::test]
 async fn rfc9051_6_4_5_1_message_global_has_parts_only_in_rev2() {
-    let mut scene = Fixture::new().await;
+    let mut fixture = Fixture::new().await;
     let inner = "Subject: in\r\nContent-Type: multipart/mixed; boundary=i\r\n\r\n--i\r\n\r\nöne\r\n--i--";
     let global = "--o\r\nContent-Type: message/global\r\n";
     let message = format!(
         "Content-Type: multipart/mixed; boundary=o\r\n\r\n{global}\r\n{inner}\r\n\
          {global}Content-Transfer-Encoding: base64\r\n\r\nVG86IGEKCmI=\r\n--o--\r\n"
     );
-    scene.two.append("INBOX", message.as_bytes()).await;
-    scene.run(&[ENABLE, "SELECT INBOX"], "").await;
-    let Fixture { one, two, .. } = &mut scene;
+    fixture.two.append("INBOX", message.as_bytes()).await;
+    fixture.run(&[ENABLE, "SELECT INBOX"], "").await;
+    let Fixture { one, two, .. } = &mut fixture;
     let fields = format!(r#"("message" "global" NIL NIL NIL "7BIT" {}"#, inner.len());
     let body = one.command("FETCH 5 BODY").await.remove(0);
     assert!(
@@ -192,10 +192,10 @@ async fn rfc9051_6_4_5_1_message_global_has_parts_only_in_rev2() {
     );
     assert_eq!(one.fetch_literal(5, "BODY.PEEK[1]").await, inner.as_bytes());
     assert_eq!(one.fetch_literal(5, "BODY BINARY.PEEK[2]").await, b"To: a\n\nb");
-    let old = two.command("FETCH 5 (BODY BODY.PEEK[1.1])").await.remove(0);
+    let rev1_response = two.command("FETCH 5 (BODY BODY.PEEK[1.1])").await.remove(0);
     assert!(
-        old.contains(&format!("{fields})")) && old.ends_with("BODY[1.1] NIL)"),
-        "{old}"
+        rev1_response.contains(&format!("{fields})")) && rev1_response.ends_with("BODY[1.1] NIL)"),
+        "{rev1_response}"
     );
 }
 

@@ -21,18 +21,20 @@ const MESSAGES: [(u8, &str); 4] = [
     (3, "Date: never"),
 ];
 
-async fn filled() -> (TestNode, Client) {
+async fn filled_mailbox() -> (TestNode, Client) {
     let (node, mut client) = node_and_client().await;
     for (day, header) in MESSAGES {
-        let place = format!("INBOX \"0{day}-Feb-2020 00:00:00 +0000\"");
-        client.append(&place, format!("{header}\r\n\r\n").as_bytes()).await;
+        let append_args = format!("INBOX \"0{day}-Feb-2020 00:00:00 +0000\"");
+        client
+            .append(&append_args, format!("{header}\r\n\r\n").as_bytes())
+            .await;
     }
     (node, client)
 }
 
 #[tokio::test]
 async fn rfc5256_3_and_rfc5957_3_every_key_sorts() {
-    let (_node, mut client) = filled().await;
+    let (_node, mut client) = filled_mailbox().await;
     for (order, numbers) in [
         ("ARRIVAL", "3 2 4 1"),
         ("DATE", "3 1 2 4"),
@@ -54,7 +56,7 @@ async fn rfc5256_3_and_rfc5957_3_every_key_sorts() {
 
 #[tokio::test]
 async fn rfc5256_3_sort_takes_a_charset_and_the_keys_of_search() {
-    let (_node, mut client) = filled().await;
+    let (_node, mut client) = filled_mailbox().await;
     client.command("MOVE 2 Trash").await;
     client
         .run(
@@ -78,7 +80,7 @@ async fn rfc5256_3_sort_takes_a_charset_and_the_keys_of_search() {
 
 #[tokio::test]
 async fn rfc5267_3_esort_returns_in_the_order_of_the_sort() {
-    let (_node, mut client) = filled().await;
+    let (_node, mut client) = filled_mailbox().await;
     client
         .run(
             r#"C: a SORT RETURN (MIN MAX ALL COUNT) (DISPLAYTO) UTF-8 ALL

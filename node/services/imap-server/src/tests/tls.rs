@@ -14,7 +14,7 @@ fn connect(services: &TestServices, tls: &TestTls) -> Client {
 }
 
 async fn handshake(client: Client, tls: &TestTls) -> Client {
-    Client::over(tls.handshake(client.into_stream()).await)
+    Client::from_stream(tls.handshake(client.into_stream()).await)
 }
 
 #[tokio::test]

@@ -11,7 +11,7 @@ const WARNING: &str = "* NO [CORRUPTION] the message with UID 1 is damaged and c
 const FIRST_PART_BYTES: usize = 100_000;
 
 /// A message of six pieces. Part 1 lies in the first piece, and part 2 extends into the last.
-fn large() -> String {
+fn large_message() -> String {
     let (first, second) = ("a".repeat(FIRST_PART_BYTES), "b".repeat(5 * PIECE_BYTES));
     format!("Content-Type: multipart/mixed; boundary=x\r\n\r\n--x\r\n\r\n{first}\r\n--x\r\n\r\n{second}\r\n--x--\r\n")
 }
@@ -20,7 +20,7 @@ fn large() -> String {
 async fn with_damage_in(piece: usize) -> (FaultyNode, Client) {
     let faulty = faulty_node(1).await;
     let mut client = Client::selected(&faulty.services).await;
-    client.append("INBOX", large().as_bytes()).await;
+    client.append("INBOX", large_message().as_bytes()).await;
     client.append("INBOX", b"Subject: 2\r\n\r\nneedle\r\n").await;
     client.command("NOOP").await;
     faulty.damage(&account(&faulty.node).await, Uid::MIN, piece).await;
@@ -42,10 +42,13 @@ async fn p3_every_fetch_reports_the_damaged_message_and_sends_the_rest() {
             "BINARY.PEEK[2]",
         ] {
             let lines = client.answer(&format!("FETCH 1:2 {items}")).await;
-            let about = |start: &str| lines.iter().any(|line| line.starts_with(start));
+            let has_line = |start: &str| lines.iter().any(|line| line.starts_with(start));
             assert_eq!(lines[0], WARNING, "{items}, piece {piece}");
-            assert!(about("* 2 FETCH ") && !about("* 1 FETCH "), "{items}, piece {piece}");
-            assert!(about("tag NO [CORRUPTION] "), "{items}, piece {piece}");
+            assert!(
+                has_line("* 2 FETCH ") && !has_line("* 1 FETCH "),
+                "{items}, piece {piece}"
+            );
+            assert!(has_line("tag NO [CORRUPTION] "), "{items}, piece {piece}");
         }
         assert_eq!(client.command("SEARCH UNSEEN").await[0], "* SEARCH 1");
     }
@@ -62,9 +65,9 @@ async fn p3_started_response_ends_well_formed_without_the_damaged_part() {
 
     let whole_pieces = 5 * PIECE_BYTES;
     let beginning = client.fetch_literal(1, &format!("BODY.PEEK[]<0.{whole_pieces}>")).await;
-    assert!(beginning == large().as_bytes()[..whole_pieces]);
-    faulty.groups.heal();
-    assert!(client.fetch_literal(1, "BODY.PEEK[]").await == large().as_bytes());
+    assert!(beginning == large_message().as_bytes()[..whole_pieces]);
+    faulty.groups.clear_faults();
+    assert!(client.fetch_literal(1, "BODY.PEEK[]").await == large_message().as_bytes());
 }
 
 #[tokio::test]

@@ -10,9 +10,9 @@ use pop3_server::Pop3Context;
 use smtp_server::SmtpContext;
 use smtp_wire::Profile;
 
-use super::harness::{Client, check, node_and_client};
+use super::harness::{Client, assert_store_consistent, node_and_client};
 
-const SHORT: &str = "Subject: Grüße\r\n\r\ntext\r\n";
+const SHORT_MESSAGE: &str = "Subject: Grüße\r\n\r\ntext\r\n";
 
 pub(super) async fn raise_level(node: &TestNode) {
     for group in (1..=MAIL_GROUPS).map(GroupId) {
@@ -41,7 +41,7 @@ pub(super) async fn deliver(node: &TestNode, from: &str, message: &str) {
 }
 
 /// Fetches a whole message, and asserts that its size is the announced one.
-async fn whole(client: &mut Client, uid: u32) -> String {
+async fn fetch_whole(client: &mut Client, uid: u32) -> String {
     client.command("NOOP").await;
     let message = client.fetch_literal(uid, "BODY.PEEK[]").await;
     let size = client.command(&format!("UID FETCH {uid} RFC822.SIZE")).await;
@@ -86,35 +86,38 @@ async fn names_are_utf8_once_that_is_enabled() {
 #[tokio::test]
 async fn only_mail_declared_utf8_at_the_required_level_is_downgraded() {
     let (node, mut client) = node_and_client().await;
-    deliver(&node, "<early@a.example> SMTPUTF8", SHORT).await;
+    deliver(&node, "<early@a.example> SMTPUTF8", SHORT_MESSAGE).await;
     raise_level(&node).await;
-    deliver(&node, "<plain@a.example>", SHORT).await;
-    client.append("INBOX", SHORT.as_bytes()).await;
+    deliver(&node, "<plain@a.example>", SHORT_MESSAGE).await;
+    client.append("INBOX", SHORT_MESSAGE.as_bytes()).await;
     deliver(&node, "<ascii@a.example> SMTPUTF8", "\r\nGrüße\r\n").await;
     deliver(&node, "<jörg@a.example> SMTPUTF8", "\r\ntext\r\n").await;
     client
-        .command(&format!("APPEND INBOX UTF8 (~{{{}+}}\r\n{SHORT})", SHORT.len()))
+        .command(&format!(
+            "APPEND INBOX UTF8 (~{{{}+}}\r\n{SHORT_MESSAGE})",
+            SHORT_MESSAGE.len()
+        ))
         .await;
     client.command("UID COPY 6 INBOX").await;
     for uid in 1..=3 {
-        assert!(whole(&mut client, uid).await.ends_with(SHORT), "{uid}");
+        assert!(fetch_whole(&mut client, uid).await.ends_with(SHORT_MESSAGE), "{uid}");
     }
     for uid in 5..=7 {
-        assert!(whole(&mut client, uid).await.is_ascii(), "{uid}");
+        assert!(fetch_whole(&mut client, uid).await.is_ascii(), "{uid}");
     }
     for item in ["ENVELOPE", "BODY.PEEK[]"] {
-        let all = client.command(&format!("FETCH 1:* {item}")).await.join("\n");
+        let response = client.command(&format!("FETCH 1:* {item}")).await.join("\n");
         assert!(
-            all.contains("tag OK [DOWNGRADED 5:7]") && all.matches("Gr=C3=BC=C3=9Fe").count() == 2,
-            "{all}"
+            response.contains("tag OK [DOWNGRADED 5:7]") && response.matches("Gr=C3=BC=C3=9Fe").count() == 2,
+            "{response}"
         );
     }
-    check(&node).await;
+    assert_store_consistent(&node).await;
 }
 
 #[tokio::test]
 async fn sizes_parts_and_ranges_fit_the_form_that_a_client_gets() {
-    let (node, mut old) = node_and_client().await;
+    let (node, mut ascii_client) = node_and_client().await;
     raise_level(&node).await;
     // The second header spans two pieces of the body.
     let mut message =
@@ -123,21 +126,21 @@ async fn sizes_parts_and_ranges_fit_the_form_that_a_client_gets() {
     message += "\r\n--b\r\nContent-Type: text/plain; name=\"ä.txt\"\r\n\r\nsecond\r\n--b--\r\n";
     deliver(&node, "<jörg@a.example> SMTPUTF8", &message).await;
 
-    let mut new = Client::logged_in(&node.services).await;
-    new.command("ENABLE UTF8=ACCEPT").await;
-    new.command("SELECT INBOX").await;
-    let stored = whole(&mut new, 1).await;
+    let mut utf8_client = Client::logged_in(&node.services).await;
+    utf8_client.command("ENABLE UTF8=ACCEPT").await;
+    utf8_client.command("SELECT INBOX").await;
+    let stored = fetch_whole(&mut utf8_client, 1).await;
     assert!(
         stored.starts_with("Return-Path: <jörg@") && stored.contains("with UTF8SMTP") && stored.ends_with(&message)
     );
-    assert_eq!(new.command("SEARCH FROM \"JÖRG@\"").await[0], "* SEARCH 1");
+    assert_eq!(utf8_client.command("SEARCH FROM \"JÖRG@\"").await[0], "* SEARCH 1");
 
-    let ascii = whole(&mut old, 1).await.into_bytes();
+    let ascii = fetch_whole(&mut ascii_client, 1).await.into_bytes();
     assert!(ascii.is_ascii() && ascii == mail_message::downgraded(stored.as_bytes()));
-    assert_eq!(old.fetch_literal(1, "BODY.PEEK[2]").await, b"second");
-    assert!(old.command("FETCH 1 BODYSTRUCTURE").await[0].contains("\"name*\" \"utf-8''%C3%A4.txt\""));
+    assert_eq!(ascii_client.fetch_literal(1, "BODY.PEEK[2]").await, b"second");
+    assert!(ascii_client.command("FETCH 1 BODYSTRUCTURE").await[0].contains("\"name*\" \"utf-8''%C3%A4.txt\""));
     for from in [0, 250, ascii.len() - 100, ascii.len() - 50, ascii.len() - 5] {
-        let range = old.fetch_literal(1, &format!("BODY.PEEK[]<{from}.40>")).await;
+        let range = ascii_client.fetch_literal(1, &format!("BODY.PEEK[]<{from}.40>")).await;
         assert_eq!(range, ascii[from..ascii.len().min(from + 40)]);
     }
 

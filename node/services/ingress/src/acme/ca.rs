@@ -37,13 +37,13 @@ pub(super) async fn register(
     binding: Option<&ExternalAccountKey>,
 ) -> anyhow::Result<(String, Vec<u8>)> {
     let contact = contact.map(|address| format!("mailto:{address}"));
-    let new = NewAccount {
+    let new_account = NewAccount {
         contact: &Vec::from_iter(contact.as_deref()),
         terms_of_service_agreed: true,
         only_return_existing: false,
     };
     let builder = Account::builder_with_http(Box::new(transport.clone()));
-    let (account, credentials) = builder.create(&new, authority.to_owned(), binding).await?;
+    let (account, credentials) = builder.create(&new_account, authority.to_owned(), binding).await?;
     let key = credentials.private_key().secret_pkcs8_der().to_vec();
     Ok((account.id().to_owned(), key))
 }
@@ -68,11 +68,11 @@ pub(super) async fn place_order(
     is_in_zone: impl Fn(&Domain) -> bool,
 ) -> anyhow::Result<(String, Vec<Challenge>)> {
     let identifiers = Vec::from_iter(names.iter().map(|name| Identifier::Dns(name.to_string())));
-    let plain = || NewOrder::new(&identifiers);
+    let new_order = || NewOrder::new(&identifiers);
     let mut order = match replaces {
-        None => account.new_order(&plain()).await?,
-        Some(old) => match account.new_order(&plain().replaces(old)).await {
-            Err(error) if rejects_replaces_field(&error) => account.new_order(&plain()).await?,
+        None => account.new_order(&new_order()).await?,
+        Some(old) => match account.new_order(&new_order().replaces(old)).await {
+            Err(error) if rejects_replaces_field(&error) => account.new_order(&new_order()).await?,
             order => order?,
         },
     };
@@ -83,11 +83,11 @@ pub(super) async fn place_order(
             continue;
         }
         let name = Domain::new(&authorization.identifier().to_string())?;
-        let by_dns = is_in_zone(&name);
-        let offered = authorization.challenge(challenge_type(by_dns));
+        let uses_dns = is_in_zone(&name);
+        let offered = authorization.challenge(challenge_type(uses_dns));
         let offered = offered.with_context(|| format!("the CA offers no supported challenge type for {name}"))?;
         let proof = offered.key_authorization();
-        challenges.push(match by_dns {
+        challenges.push(match uses_dns {
             true => Challenge::Dns {
                 name,
                 answer: proof.dns_value(),
@@ -120,9 +120,11 @@ pub(super) async fn set_challenges_ready(account: &Account, url: &str, challenge
         if authorization.status != AuthorizationStatus::Pending {
             continue;
         }
-        let own = Domain::new(&authorization.identifier().to_string())?;
-        let is_own = |challenge: &Challenge| matches!(challenge, Challenge::Dns { name, .. } if *name == own);
-        if let Some(mut challenge) = authorization.challenge(challenge_type(challenges.iter().any(is_own)))
+        let domain = Domain::new(&authorization.identifier().to_string())?;
+        let is_dns_challenge_for_domain =
+            |challenge: &Challenge| matches!(challenge, Challenge::Dns { name, .. } if *name == domain);
+        if let Some(mut challenge) =
+            authorization.challenge(challenge_type(challenges.iter().any(is_dns_challenge_for_domain)))
             && challenge.status == ChallengeStatus::Pending
         {
             challenge.set_ready().await?;
@@ -142,13 +144,13 @@ pub(super) async fn poll_order(account: &Account, url: &str, names: &[Domain], k
     }
     Ok(match order.state().status {
         OrderStatus::Valid => order.certificate().await?.map_or(Progress::Pending, Progress::Issued),
-        OrderStatus::Invalid => Progress::Refused(refusal(&mut order, names).await?),
+        OrderStatus::Invalid => Progress::Refused(read_order_error(&mut order, names).await?),
         OrderStatus::Pending | OrderStatus::Ready | OrderStatus::Processing => Progress::Pending,
     })
 }
 
-fn challenge_type(by_dns: bool) -> ChallengeType {
-    if by_dns {
+fn challenge_type(uses_dns: bool) -> ChallengeType {
+    if uses_dns {
         ChallengeType::Dns01
     } else {
         ChallengeType::Http01
@@ -156,7 +158,7 @@ fn challenge_type(by_dns: bool) -> ChallengeType {
 }
 
 /// Why an order is invalid.
-async fn refusal(order: &mut Order, names: &[Domain]) -> anyhow::Result<OrderError> {
+async fn read_order_error(order: &mut Order, names: &[Domain]) -> anyhow::Result<OrderError> {
     let mut order_error = match &order.state().error {
         Some(problem) => order_error_from_problem(problem, names),
         None => OrderError::fatal("the CA marked the order as invalid"),
@@ -164,7 +166,10 @@ async fn refusal(order: &mut Order, names: &[Domain]) -> anyhow::Result<OrderErr
     order_error.is_final = true;
     let mut authorizations = order.authorizations();
     while let Some(authorization) = authorizations.next().await.transpose()? {
-        let problem = authorization.challenges.iter().find_map(|one| one.error.as_ref());
+        let problem = authorization
+            .challenges
+            .iter()
+            .find_map(|challenge| challenge.error.as_ref());
         if let Some(problem) = problem.filter(|_| authorization.status == AuthorizationStatus::Invalid) {
             let name = Domain::new(&authorization.identifier().to_string())?;
             let reason = describe_problem(problem.detail.as_deref(), problem.r#type.as_deref());
@@ -201,10 +206,14 @@ fn order_error_from_problem(problem: &Problem, names: &[Domain]) -> OrderError {
         // Some CAs name the rejected identifier only in the error text.
         let mut words = reason.split(|letter: char| !letter.is_alphanumeric() && !".-_".contains(letter));
         let is_named = words.any(|word| word.trim_end_matches('.') == name.as_str());
-        if let Some(part) = problem.subproblems.iter().find(|part| part.identifier == identifier) {
+        if let Some(subproblem) = problem
+            .subproblems
+            .iter()
+            .find(|subproblem| subproblem.identifier == identifier)
+        {
             refused.insert(
                 name.clone(),
-                describe_problem(part.detail.as_deref(), part.r#type.as_deref()),
+                describe_problem(subproblem.detail.as_deref(), subproblem.r#type.as_deref()),
             );
         } else if is_named && matches!(kind, Some("rejectedIdentifier" | "caa")) {
             refused.insert(name.clone(), reason.clone());
@@ -259,10 +268,10 @@ mod tests {
         let api =
             |kind| Error::Api(serde_json::from_value(json!({ "type": format!("{PROBLEM_PREFIX}{kind}") })).unwrap());
         let other = |text: &str| Error::Other(text.into());
-        let repeated = [api("alreadyReplaced"), other("replaces field mismatch: expected")];
-        assert!(repeated.iter().all(rejects_replaces_field));
-        let not_repeated = [api("rateLimited"), api("serverInternal"), other("connection refused")];
-        assert!(!not_repeated.iter().any(rejects_replaces_field));
+        let retried = [api("alreadyReplaced"), other("replaces field mismatch: expected")];
+        assert!(retried.iter().all(rejects_replaces_field));
+        let not_retried = [api("rateLimited"), api("serverInternal"), other("connection refused")];
+        assert!(!not_retried.iter().any(rejects_replaces_field));
     }
 
     #[test]

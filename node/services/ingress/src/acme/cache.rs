@@ -54,19 +54,24 @@ impl CertificateCache {
     }
 
     /// Returns a copy of the cache with the newer certificates from the cluster directory merged in.
-    pub(super) fn merged(&self, records: &BTreeMap<Domain, NameRecord>, wrappers: &WrappingKeys, now_ms: u64) -> Self {
+    pub(super) fn merged(
+        &self,
+        records: &BTreeMap<Domain, NameRecord>,
+        wrapping_keys: &WrappingKeys,
+        now_ms: u64,
+    ) -> Self {
         let mut entries = self.0.clone();
         entries.retain(|_, entry| now_ms < entry.end_ms);
         for (name, record) in records {
             let is_earlier = entries
                 .get(name.as_str())
-                .is_some_and(|own| record.issued_ms < own.issued_ms);
+                .is_some_and(|cached| record.issued_ms < cached.issued_ms);
             if let Some(certificate) = record.certificate.as_ref().filter(|_| !is_earlier)
-                && let Some(key) = wrappers.unwrap_key(&certificate.key)
+                && let Some(key) = wrapping_keys.unwrap_key(&certificate.key)
             {
                 let entry = Entry {
                     issued_ms: record.issued_ms,
-                    end_ms: certificate.end_ms,
+                    end_ms: certificate.expiry_ms,
                     chain: certificate.chain.clone(),
                     key: STANDARD.encode(key),
                 };
@@ -79,7 +84,7 @@ impl CertificateCache {
     /// The usable TLS identities, by name.
     pub(super) fn identities(&self) -> BTreeMap<String, Identity> {
         let identity = |(name, entry): (&String, &Entry)| {
-            let identity = Identity::of_pem(&entry.chain, STANDARD.decode(&entry.key).ok()?);
+            let identity = Identity::from_pem(&entry.chain, STANDARD.decode(&entry.key).ok()?);
             Some((name.clone(), identity.ok()?))
         };
         self.0.iter().filter_map(identity).collect()
@@ -97,14 +102,14 @@ mod tests {
 
     const END_MS: u64 = 100;
 
-    fn directory(wrappers: &WrappingKeys, issued_ms: u64) -> BTreeMap<Domain, NameRecord> {
-        let made = rcgen::generate_simple_self_signed(["a.org".to_owned()]).unwrap();
+    fn directory(wrapping_keys: &WrappingKeys, issued_ms: u64) -> BTreeMap<Domain, NameRecord> {
+        let generated = rcgen::generate_simple_self_signed(["a.org".to_owned()]).unwrap();
         let certificate = Certificate {
             authority: String::new(),
-            chain: made.cert.pem(),
-            key: wrappers.wrap(made.signing_key.serialized_der()).unwrap(),
+            chain: generated.cert.pem(),
+            key: wrapping_keys.wrap(generated.signing_key.serialized_der()).unwrap(),
             renew_ms: 0,
-            end_ms: END_MS,
+            expiry_ms: END_MS,
         };
         let record = NameRecord {
             certificate: Some(certificate),
@@ -116,24 +121,24 @@ mod tests {
 
     #[test]
     fn lagging_directory_removes_no_certificate() {
-        let wrappers = WrappingKeys::fresh();
-        let kept = CertificateCache::default().merged(&directory(&wrappers, 2), &wrappers, 0);
+        let wrapping_keys = WrappingKeys::fresh();
+        let cache = CertificateCache::default().merged(&directory(&wrapping_keys, 2), &wrapping_keys, 0);
         let unreadable = directory(&WrappingKeys::fresh(), 3);
-        for records in [directory(&wrappers, 1), BTreeMap::new(), unreadable] {
-            assert!(kept.merged(&records, &wrappers, END_MS - 1) == kept);
+        for records in [directory(&wrapping_keys, 1), BTreeMap::new(), unreadable] {
+            assert!(cache.merged(&records, &wrapping_keys, END_MS - 1) == cache);
         }
         assert_eq!(
-            kept.merged(&directory(&wrappers, 3), &wrappers, 0).0["a.org"].issued_ms,
+            cache.merged(&directory(&wrapping_keys, 3), &wrapping_keys, 0).0["a.org"].issued_ms,
             3
         );
-        assert!(kept.merged(&BTreeMap::new(), &wrappers, END_MS).0.is_empty());
+        assert!(cache.merged(&BTreeMap::new(), &wrapping_keys, END_MS).0.is_empty());
     }
 
     #[test]
     fn cache_file_is_private_and_a_damaged_one_is_ignored() {
-        let (dir, wrappers) = (tempfile::tempdir().unwrap(), WrappingKeys::fresh());
-        let kept = CertificateCache::default().merged(&directory(&wrappers, 1), &wrappers, 0);
-        kept.write(dir.path()).unwrap();
+        let (dir, wrapping_keys) = (tempfile::tempdir().unwrap(), WrappingKeys::fresh());
+        let cache = CertificateCache::default().merged(&directory(&wrapping_keys, 1), &wrapping_keys, 0);
+        cache.write(dir.path()).unwrap();
         assert!(CertificateCache::read(dir.path()).identities()["a.org"].covers("a.org"));
         let path = dir.path().join(FILE);
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);

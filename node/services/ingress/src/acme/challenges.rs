@@ -35,8 +35,8 @@ impl Acme {
     }
 
     /// Makes this node answer the challenges in `state`, and no others.
-    pub(super) fn publish(&self, known: Arc<AcmeState>) {
-        self.state.send_replace(Some(known));
+    pub(super) fn publish(&self, state: Arc<AcmeState>) {
+        self.state.send_replace(Some(state));
         let record = |challenge| match challenge {
             Challenge::Dns { name, answer } => Some((Domain::new(&format!("_acme-challenge.{name}")).ok()?, answer)),
             Challenge::Http { .. } => None,
@@ -46,8 +46,8 @@ impl Acme {
     }
 
     fn challenges(&self) -> Vec<Challenge> {
-        let known = self.current_state();
-        let order = known.as_ref().and_then(|known| known.orders.order.as_ref());
+        let state = self.current_state();
+        let order = state.as_ref().and_then(|state| state.orders.order.as_ref());
         order.map(|order| order.challenges.clone()).unwrap_or_default()
     }
 }

@@ -5,6 +5,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use cluster_directory::{ConfirmChallenges, Directory, Read, SecretName};
 use mail_model::{GroupId, Level};
 use membership::context::NodeContext;
@@ -17,7 +18,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 use super::cache::CertificateCache;
-use super::limits::ORDERS_EVERY;
+use super::limits::ORDER_CHECK_INTERVAL;
 use super::{Acme, AcmeState};
 
 /// Keeps this node's certificates and challenges in sync with the directory.
@@ -34,24 +35,29 @@ pub struct CertificateFollower {
 /// Whether the file matches the certificates that this node serves.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum CacheFileState {
-    Yes,
-    No,
+    UpToDate,
+    Stale,
     /// The last write failed, and the failure has been logged.
     Failed,
 }
 
+#[async_trait]
 impl Worker for CertificateFollower {
     const NAME: &'static str = "certificates";
 
     async fn work(&self) {
-        self.local.machines.wait_for_level(Level::ONE_NAME).await;
-        let (replicator, mut saved) = (&self.local.replicator, CacheFileState::Yes);
+        self.local.machines.wait_for_level(Level::SERVICE_ADDRESSES).await;
+        let (replicator, mut file_state) = (&self.local.replicator, CacheFileState::UpToDate);
         loop {
             let applied = replicator.applied(GroupId::SYSTEM);
-            if let Err(error) = self.sync_once(&mut saved).await {
+            if let Err(error) = self.sync_once(&mut file_state).await {
                 tracing::debug!(%error, "failed to update certificates from the directory, will retry");
             }
-            let _ = timeout(ORDERS_EVERY, replicator.wait_applied_beyond(GroupId::SYSTEM, applied)).await;
+            let _ = timeout(
+                ORDER_CHECK_INTERVAL,
+                replicator.wait_applied_beyond(GroupId::SYSTEM, applied),
+            )
+            .await;
         }
     }
 }
@@ -65,44 +71,50 @@ impl CertificateFollower {
         directory: Directory,
         state_dir: PathBuf,
     ) -> Self {
-        let kept = CertificateCache::read(&state_dir);
-        certificate.set_ordered(kept.identities());
+        let cache = CertificateCache::read(&state_dir);
+        certificate.set_acme_certificates(cache.identities());
         Self {
             local,
             acme,
             certificate,
             directory,
             state_dir,
-            cache: Mutex::new(Arc::new(kept)),
+            cache: Mutex::new(Arc::new(cache)),
         }
     }
 
-    async fn sync_once(&self, saved: &mut CacheFileState) -> anyhow::Result<()> {
-        let before = self.acme.current_state();
-        let known = Arc::new(self.read_state(before.as_deref()).await?);
-        let has_same_names = |old: &AcmeState| Arc::ptr_eq(&old.names, &known.names) && old.wrappers == known.wrappers;
-        let before = before.filter(|old| has_same_names(old));
-        if before.is_none() && self.install(known.clone()).await? {
-            *saved = CacheFileState::No;
+    async fn sync_once(&self, file_state: &mut CacheFileState) -> anyhow::Result<()> {
+        let previous = self.acme.current_state();
+        let state = Arc::new(self.read_state(previous.as_deref()).await?);
+        let has_same_names =
+            |old: &AcmeState| Arc::ptr_eq(&old.names, &state.names) && old.wrapping_keys == state.wrapping_keys;
+        let previous = previous.filter(|old| has_same_names(old));
+        if previous.is_none() && self.install(state.clone()).await? {
+            *file_state = CacheFileState::Stale;
         }
-        if before.is_none_or(|old| old.orders != known.orders) {
-            self.acme.publish(known.clone());
+        if previous.is_none_or(|old| old.orders != state.orders) {
+            self.acme.publish(state.clone());
         }
-        if *saved != CacheFileState::Yes {
-            *saved = self.save(*saved).await;
+        if *file_state != CacheFileState::UpToDate {
+            *file_state = self.save(*file_state).await;
         }
-        let (node, after) = (self.local.id, known.orders.steps);
-        let order = known.orders.order.as_ref();
-        if order.is_some_and(|order| !order.challenges.is_empty() && !order.holders.contains(&node)) {
-            self.directory.change(ConfirmChallenges { after, node }).await?;
+        let (node, after) = (self.local.id, state.orders.steps);
+        let order = state.orders.order.as_ref();
+        if order.is_some_and(|order| !order.challenges.is_empty() && !order.serving_nodes.contains(&node)) {
+            self.directory
+                .change(ConfirmChallenges {
+                    expected_steps: after,
+                    node,
+                })
+                .await?;
         }
         Ok(())
     }
 
     /// Reads the ACME state. Reads the secret last, so that it contains the wrapping key of every private key.
-    async fn read_state(&self, before: Option<&AcmeState>) -> anyhow::Result<AcmeState> {
+    async fn read_state(&self, previous: Option<&AcmeState>) -> anyhow::Result<AcmeState> {
         let orders = self.directory.orders(Read::Local).await?;
-        let names = match before.filter(|old| old.names.changes == orders.name_changes) {
+        let names = match previous.filter(|old| old.names.changes == orders.name_changes) {
             Some(old) => old.names.clone(),
             None => Arc::new(self.directory.certificate_records(Read::Local).await?),
         };
@@ -111,17 +123,17 @@ impl CertificateFollower {
         Ok(AcmeState {
             orders,
             names,
-            wrappers: keyring.secret.and_then(open),
+            wrapping_keys: keyring.secret.and_then(open),
         })
     }
 
     /// Installs new certificates. Returns whether anything changed.
-    async fn install(&self, known: Arc<AcmeState>) -> anyhow::Result<bool> {
+    async fn install(&self, state: Arc<AcmeState>) -> anyhow::Result<bool> {
         let (old, certificate) = (self.cache.lock().await.clone(), self.certificate.clone());
         let install = move || {
-            let new = old.merged(&known.names.records, known.wrappers.as_ref()?, now_ms());
+            let new = old.merged(&state.names.records, state.wrapping_keys.as_ref()?, now_ms());
             (new != *old).then(|| {
-                certificate.set_ordered(new.identities());
+                certificate.set_acme_certificates(new.identities());
                 Arc::new(new)
             })
         };
@@ -132,13 +144,13 @@ impl CertificateFollower {
         Ok(true)
     }
 
-    async fn save(&self, before: CacheFileState) -> CacheFileState {
-        let (kept, dir) = (self.cache.lock().await.clone(), self.state_dir.clone());
-        let written = async { spawn_blocking(move || kept.write(&dir)).await? };
+    async fn save(&self, previous_state: CacheFileState) -> CacheFileState {
+        let (cache, dir) = (self.cache.lock().await.clone(), self.state_dir.clone());
+        let written = async { spawn_blocking(move || cache.write(&dir)).await? };
         let Err(error) = written.await else {
-            return CacheFileState::Yes;
+            return CacheFileState::UpToDate;
         };
-        if before != CacheFileState::Failed {
+        if previous_state != CacheFileState::Failed {
             tracing::warn!("failed to store the new certificates, which are already in use: {error:#}");
         }
         CacheFileState::Failed

@@ -50,7 +50,7 @@ struct AcmeState {
     orders: Orders,
     names: Arc<CertificateRecords>,
     /// `None` until the cluster secret has been encrypted for this node.
-    wrappers: Option<WrappingKeys>,
+    wrapping_keys: Option<WrappingKeys>,
 }
 
 impl Acme {

@@ -13,7 +13,7 @@ use mail_model::Domain;
 use tokio::net::lookup_host;
 use tokio::time::timeout;
 
-use super::limits::{CERTIFIED_DOMAINS_MAX, NAME_RESOLVED_WITHIN};
+use super::limits::{CERTIFIED_DOMAINS_MAX, NAME_RESOLVE_TIMEOUT};
 use super::plan::Bundle;
 
 /// Groups the names into certificates. The service names share one certificate, because a client without SNI gets the certificate
@@ -32,7 +32,7 @@ pub(super) async fn bundles(
     loop {
         let page = directory.domains(domains.last().cloned(), read).await?;
         domains.extend(page.rows.into_iter().map(|row| row.domain));
-        if !page.more || domains.len() >= CERTIFIED_DOMAINS_MAX {
+        if !page.has_more || domains.len() >= CERTIFIED_DOMAINS_MAX {
             break;
         }
     }
@@ -69,12 +69,19 @@ pub(super) async fn resolves_to_cluster(name: &Domain, config: &ClusterConfig) -
     }
     let service = config.service.all_names();
     let hosts = config.nodes.iter().map(|node| node.host.as_str());
-    let ours = join_all(service.iter().map(Domain::as_str).chain(hosts).map(addresses)).await;
-    ours.iter().any(|ours| !ours.is_disjoint(&resolved))
+    let cluster_addresses = join_all(service.iter().map(Domain::as_str).chain(hosts).map(addresses)).await;
+    cluster_addresses
+        .iter()
+        .any(|cluster_addresses| !cluster_addresses.is_disjoint(&resolved))
 }
 
 /// Returns an empty set if the system resolver fails or times out.
 async fn addresses(host: &str) -> BTreeSet<IpAddr> {
-    let found = timeout(NAME_RESOLVED_WITHIN, lookup_host((host, 0))).await;
-    found.into_iter().flatten().flatten().map(|at| at.ip()).collect()
+    let found = timeout(NAME_RESOLVE_TIMEOUT, lookup_host((host, 0))).await;
+    found
+        .into_iter()
+        .flatten()
+        .flatten()
+        .map(|address| address.ip())
+        .collect()
 }

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
+use async_trait::async_trait;
 use cluster_config::AcmeConfig;
 use cluster_directory::{
     AcmeAccount, AdvanceOrder, Certificate, ChangeError, Directory, Order, OrderStep, Read, Rejection, Subject,
@@ -30,10 +31,10 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::ca::{self, Progress};
 use super::limits::{
-    CA_ANSWER_BYTES_MAX, CA_ANSWERS_WITHIN, ISSUED_WITHIN, NAMES_RESOLVED_EVERY, ORDER_ERROR_PAUSE, ORDER_ERRORS_MAX,
-    ORDER_POLL_MAX, ORDER_POLL_MIN, ORDERS_EVERY,
+    CA_REQUEST_TIMEOUT, CA_RESPONSE_BYTES_MAX, ISSUANCE_TIMEOUT, NAME_RECHECK_INTERVAL, ORDER_CHECK_INTERVAL,
+    ORDER_ERROR_DELAY, ORDER_ERRORS_MAX, ORDER_POLL_MAX, ORDER_POLL_MIN,
 };
-use super::plan::{Next, OrderError, Planner, renewal_ms, waits_for_nodes};
+use super::plan::{NextAction, OrderError, Planner, renewal_ms, waits_for_nodes};
 use super::renewal::{RenewalAdvice, identifier};
 use super::transport::Transport;
 use super::{Acme, AcmeState, names};
@@ -63,28 +64,29 @@ struct OrdererCache {
 /// This node's session with the CA for one step of an order.
 #[derive(Default)]
 struct CaSession {
-    after: u64,
+    step_counter: u64,
     transport: Option<Transport>,
     account: Option<Account>,
     /// Whether the challenges were reported to the CA as ready.
     challenges_marked_ready: bool,
-    errors: u32,
+    error_count: u32,
 }
 
+#[async_trait]
 impl Worker for Orderer {
     const NAME: &'static str = "acme";
 
     async fn work(&self) {
         let (mut updates, mut cache) = (self.acme.state.subscribe(), OrdererCache::default());
         loop {
-            let known = updates.borrow_and_update().clone();
-            let known = known.filter(|_| self.local.replicator.leads(GroupId::SYSTEM));
-            let pause = match known.as_deref().and_then(|known| Round::new(self, known)) {
+            let state = updates.borrow_and_update().clone();
+            let state = state.filter(|_| self.local.replicator.leads(GroupId::SYSTEM));
+            let pause = match state.as_deref().and_then(|state| Round::new(self, state)) {
                 Some(round) => round.run(&mut cache).await.unwrap_or_else(|error| {
                     tracing::debug!(%error, "failed to advance the certificate order, will retry");
-                    ORDERS_EVERY
+                    ORDER_CHECK_INTERVAL
                 }),
-                None => ORDERS_EVERY,
+                None => ORDER_CHECK_INTERVAL,
             };
             let _ = timeout(pause, updates.changed()).await;
         }
@@ -97,33 +99,33 @@ struct Round<'a> {
     directory: &'a Directory,
     config: &'a AcmeConfig,
     state: &'a AcmeState,
-    wrappers: &'a WrappingKeys,
+    wrapping_keys: &'a WrappingKeys,
 }
 
 impl<'a> Round<'a> {
     /// Returns `None` until the cluster secret has been encrypted for this node.
-    fn new(orderer: &'a Orderer, known: &'a AcmeState) -> Option<Self> {
+    fn new(orderer: &'a Orderer, state: &'a AcmeState) -> Option<Self> {
         Some(Self {
             local: &orderer.local,
             directory: &orderer.directory,
             config: &orderer.config,
-            state: known,
-            wrappers: known.wrappers.as_ref()?,
+            state,
+            wrapping_keys: state.wrapping_keys.as_ref()?,
         })
     }
 
     /// Returns how long to wait for updates before the next round.
     async fn run(&self, cache: &mut OrdererCache) -> anyhow::Result<Duration> {
         let after = self.state.orders.steps;
-        if cache.session.after != after {
+        if cache.session.step_counter != after {
             cache.session = CaSession {
-                after,
+                step_counter: after,
                 ..CaSession::default()
             };
         }
         match &self.state.orders.order {
             Some(order) => Box::pin(self.continue_order(order, cache)).await,
-            None if now_ms() < self.state.orders.paused_until_ms => Ok(ORDERS_EVERY),
+            None if now_ms() < self.state.orders.paused_until_ms => Ok(ORDER_CHECK_INTERVAL),
             None => self.plan_next_order(cache).await,
         }
     }
@@ -132,7 +134,7 @@ impl<'a> Round<'a> {
         Planner {
             records: &self.state.names.records,
             authority: &self.config.directory,
-            wrappers: self.wrappers,
+            wrapping_keys: self.wrapping_keys,
             advice,
             now_ms: now_ms(),
         }
@@ -141,33 +143,33 @@ impl<'a> Round<'a> {
     async fn plan_next_order(&self, cache: &mut OrdererCache) -> anyhow::Result<Duration> {
         let bundles = names::bundles(&self.local.config, self.directory, Read::Local).await?;
         match self.planner(&cache.advice).next(&bundles, &cache.resolves_here) {
-            Next::Order(names) => {
+            NextAction::Order(names) => {
                 let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
-                let key = self.wrappers.wrap(key.serialized_der())?;
+                let key = self.wrapping_keys.wrap(key.serialized_der())?;
                 self.commit_step(OrderStep::Begin { names, key }).await?;
             }
-            Next::Forget(name) => self.commit_step(OrderStep::Forget(name)).await?,
-            Next::Resolve(name) => {
-                let leads = names::resolves_to_cluster(&name, &self.local.config).await;
-                cache.resolves_here.insert(name, leads);
+            NextAction::Forget(name) => self.commit_step(OrderStep::Forget(name)).await?,
+            NextAction::Resolve(name) => {
+                let resolves_here = names::resolves_to_cluster(&name, &self.local.config).await;
+                cache.resolves_here.insert(name, resolves_here);
                 cache.resolved_at.get_or_insert_with(Instant::now);
                 return Ok(Duration::ZERO);
             }
-            Next::Idle => {
-                let is_old = |at: &mut Instant| at.elapsed() >= NAMES_RESOLVED_EVERY;
+            NextAction::Idle => {
+                let is_old = |resolved_at: &mut Instant| resolved_at.elapsed() >= NAME_RECHECK_INTERVAL;
                 if cache.resolved_at.take_if(is_old).is_some() {
                     cache.resolves_here.clear();
                 }
                 Box::pin(self.refresh_renewal_info(&mut cache.advice)).await;
             }
         }
-        Ok(ORDERS_EVERY)
+        Ok(ORDER_CHECK_INTERVAL)
     }
 
     async fn refresh_renewal_info(&self, advice: &mut RenewalAdvice) {
         let get = |url: String| {
             let root = self.config.root.clone();
-            async move { timeout(CA_ANSWERS_WITHIN, download(&url, root, CA_ANSWER_BYTES_MAX)).await? }
+            async move { timeout(CA_REQUEST_TIMEOUT, download(&url, root, CA_RESPONSE_BYTES_MAX)).await? }
         };
         let records = &self.state.names.records;
         advice.update(records, &self.config.directory, now_ms(), get).await;
@@ -177,10 +179,12 @@ impl<'a> Round<'a> {
         &self,
         order: &Order,
         OrdererCache {
-            session: talk, advice, ..
+            session: ca_session,
+            advice,
+            ..
         }: &mut OrdererCache,
     ) -> anyhow::Result<Duration> {
-        if !self.wrappers.is_wrapped_by_current(&order.key) || (order.url.is_some() && self.account().is_none()) {
+        if !self.wrapping_keys.is_wrapped_by_current(&order.key) || (order.url.is_some() && self.account().is_none()) {
             // A node was removed, or the cluster file names another CA. No name caused the failure, so the next order follows at
             // once.
             let dropped = OrderStep::Failed {
@@ -189,31 +193,35 @@ impl<'a> Round<'a> {
                 is_account_gone: false,
             };
             self.commit_step(dropped).await?;
-            return Ok(ORDERS_EVERY);
+            return Ok(ORDER_CHECK_INTERVAL);
         }
-        let age = Duration::from_millis(now_ms().saturating_sub(order.since_ms));
+        let age = Duration::from_millis(now_ms().saturating_sub(order.last_step_ms));
         let (inventory, dead) = (self.local.machines.current(), self.local.replicator.health().dead);
-        let answering = inventory
+        let live_nodes = inventory
             .nodes
             .iter()
             .map(|node| node.id)
             .filter(|node| !dead.contains(node));
-        if waits_for_nodes(order, age, answering) || self.directory.orders(Read::Fresh).await?.steps != talk.after {
-            return Ok(ORDERS_EVERY);
+        if waits_for_nodes(order, age, live_nodes)
+            || self.directory.orders(Read::Fresh).await?.steps != ca_session.step_counter
+        {
+            return Ok(ORDER_CHECK_INTERVAL);
         }
-        let mut order_error = match self.next_step_from_ca(order, talk, advice).await {
+        let mut order_error = match self.next_step_from_ca(order, ca_session, advice).await {
             Ok(Some(step)) => return self.record(order, step, advice).await,
-            Ok(None) if age >= ISSUED_WITHIN => OrderError::fatal("timed out waiting for the CA to complete the order"),
+            Ok(None) if age >= ISSUANCE_TIMEOUT => {
+                OrderError::fatal("timed out waiting for the CA to complete the order")
+            }
             Ok(None) => {
-                talk.errors = 0;
+                ca_session.error_count = 0;
                 return Ok((age / 4).clamp(ORDER_POLL_MIN, ORDER_POLL_MAX));
             }
             Err(order_error) => order_error,
         };
-        talk.errors += 1;
+        ca_session.error_count += 1;
         // Retry the same order, because the CA may have issued the certificate already and counts it against its rate limits.
-        if order.url.is_some() && !order_error.is_final && talk.errors < ORDER_ERRORS_MAX {
-            sleep(ORDER_ERROR_PAUSE).await;
+        if order.url.is_some() && !order_error.is_final && ca_session.error_count < ORDER_ERRORS_MAX {
+            sleep(ORDER_ERROR_DELAY).await;
             return Ok(Duration::ZERO);
         }
         // An order that the CA has accepted counts against its rate limits, so the next order must not skip the backoff.
@@ -226,7 +234,7 @@ impl<'a> Round<'a> {
     fn account(&self) -> Option<&AcmeAccount> {
         self.state.orders.account.as_ref().filter(|account| {
             (&account.authority, &account.contact) == (&self.config.directory, &self.config.contact)
-                && self.wrappers.is_wrapped_by_current(&account.key)
+                && self.wrapping_keys.is_wrapped_by_current(&account.key)
         })
     }
 
@@ -242,7 +250,7 @@ impl<'a> Round<'a> {
             Err(error) => {
                 let mut order_error = ca::classify_error(&error, &order.names);
                 order_error.retry_after = session.transport.as_ref().and_then(Transport::retry_after);
-                order_error.is_final |= order_error.retry_after.is_some_and(|wait| wait > ORDER_ERROR_PAUSE);
+                order_error.is_final |= order_error.retry_after.is_some_and(|wait| wait > ORDER_ERROR_DELAY);
                 Err(order_error)
             }
         }
@@ -281,19 +289,19 @@ impl<'a> Round<'a> {
             session.challenges_marked_ready = true;
         }
         let key = self
-            .wrappers
+            .wrapping_keys
             .unwrap_key(&order.key)
             .context("the key of the order is damaged")?;
         Ok(match ca::poll_order(account, url, &order.names, &key).await? {
             Progress::Pending => Ok(None),
-            Progress::Issued(chain) => self.accept(order, chain, key).map(Some),
+            Progress::Issued(chain) => self.validate_certificate(order, chain, key).map(Some),
             Progress::Refused(order_error) => Err(order_error),
         })
     }
 
     async fn sign_in(&self, transport: &Transport, account: &AcmeAccount) -> anyhow::Result<Account> {
         let key = self
-            .wrappers
+            .wrapping_keys
             .unwrap_key(&account.key)
             .context("failed to unwrap the ACME account key")?;
         ca::sign_in(transport, &account.authority, &account.url, key).await
@@ -312,8 +320,8 @@ impl<'a> Round<'a> {
             .as_ref()
             .filter(|former| former.authority == authority)
         {
-            let closed = async { anyhow::Ok(self.sign_in(transport, former).await?.deactivate().await?) };
-            if let Err(error) = closed.await {
+            let deactivation = async { anyhow::Ok(self.sign_in(transport, former).await?.deactivate().await?) };
+            if let Err(error) = deactivation.await {
                 tracing::warn!(%error, account = former.url, "failed to deactivate the former account at the CA");
             }
         }
@@ -322,14 +330,14 @@ impl<'a> Round<'a> {
             authority,
             url,
             contact,
-            key: self.wrappers.wrap(&key)?,
+            key: self.wrapping_keys.wrap(&key)?,
         }))
     }
 
     /// Validates the issued certificate before it replaces a working one.
-    fn accept(&self, order: &Order, chain: String, key: Vec<u8>) -> Result<OrderStep, OrderError> {
-        let unusable = |what: String| OrderError::fatal(format!("the CA has sent a certificate that {what}"));
-        let identity = Identity::of_pem(&chain, key).map_err(|error| unusable(format!("is unusable: {error:#}")))?;
+    fn validate_certificate(&self, order: &Order, chain: String, key: Vec<u8>) -> Result<OrderStep, OrderError> {
+        let unusable = |problem: String| OrderError::fatal(format!("the CA has sent a certificate that {problem}"));
+        let identity = Identity::from_pem(&chain, key).map_err(|error| unusable(format!("is unusable: {error:#}")))?;
         if let Some(name) = order.names.iter().find(|name| !identity.covers(name.as_str())) {
             return Err(unusable(format!("does not cover {name}")));
         }
@@ -342,7 +350,7 @@ impl<'a> Round<'a> {
             chain,
             key: order.key.clone(),
             renew_ms: renewal_ms(now_ms, end_ms),
-            end_ms,
+            expiry_ms: end_ms,
         }))
     }
 
@@ -354,32 +362,38 @@ impl<'a> Round<'a> {
                 let failed = self.planner(advice).failure_step(&order.names, &order_error);
                 self.commit_step(failed.clone()).await.map(|()| failed)
             }
-            taken => taken.map(|()| step),
+            result => result.map(|()| step),
         };
         self.record_event(order, &step?);
-        Ok(ORDERS_EVERY)
+        Ok(ORDER_CHECK_INTERVAL)
     }
 
     async fn commit_step(&self, step: OrderStep) -> Result<(), ChangeError> {
         let after = self.state.orders.steps;
-        self.directory.change(AdvanceOrder { after, step }).await.map(drop)
+        self.directory
+            .change(AdvanceOrder {
+                expected_steps: after,
+                step,
+            })
+            .await
+            .map(drop)
     }
 
     fn record_event(&self, order: &Order, step: &OrderStep) {
-        let listed = |names: Vec<&Domain>| Vec::from_iter(names.into_iter().map(Domain::as_str)).join(", ");
+        let join_names = |names: Vec<&Domain>| Vec::from_iter(names.into_iter().map(Domain::as_str)).join(", ");
         let (journal, subject) = (&self.local.journal, Subject::Group(GroupId::SYSTEM));
         match step {
             OrderStep::Issued(_) => {
                 let text = format!(
                     "the cluster has a new certificate for {}",
-                    listed(order.names.iter().collect())
+                    join_names(order.names.iter().collect())
                 );
                 journal.record(EventKind::CertificateIssued, subject, text);
             }
             OrderStep::Failed { failures, .. } if !failures.is_empty() => {
                 let text = format!(
                     "the cluster got no certificate for {}",
-                    listed(failures.keys().collect())
+                    join_names(failures.keys().collect())
                 );
                 let reasons = failures
                     .iter()

@@ -14,8 +14,8 @@ use mail_model::{Domain, NodeId};
 use membership::keys::WrappingKeys;
 
 use super::limits::{
-    CHALLENGES_HELD_WITHIN, ORDER_REASON_BYTES_MAX, ORDER_RETRY_FACTOR, ORDER_RETRY_MAX, ORDER_RETRY_MIN,
-    ORDERED_APART_AFTER, OUTAGE_RETRIES_MIN, RENEWED_AT_PERCENT, RETRY_AFTER_MAX,
+    CHALLENGE_PROPAGATION_TIMEOUT, ORDER_REASON_BYTES_MAX, ORDER_RETRY_FACTOR, ORDER_RETRY_MAX, ORDER_RETRY_MIN,
+    OUTAGE_RETRIES_MIN, RENEWAL_LIFETIME_PERCENT, RETRY_AFTER_MAX, SEPARATE_ORDER_FAILURES_MIN,
 };
 use super::renewal::RenewalAdvice;
 
@@ -29,7 +29,7 @@ pub(super) struct Bundle {
 
 /// What to do while there is no order.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Next {
+pub(super) enum NextAction {
     /// No action is due.
     Idle,
     /// Check whether this name resolves to the cluster.
@@ -72,57 +72,65 @@ pub(super) struct Planner<'a> {
     pub(super) records: &'a BTreeMap<Domain, NameRecord>,
     /// The URL of the CA's directory.
     pub(super) authority: &'a str,
-    pub(super) wrappers: &'a WrappingKeys,
+    pub(super) wrapping_keys: &'a WrappingKeys,
     pub(super) advice: &'a RenewalAdvice,
     pub(super) now_ms: u64,
 }
 
 impl Planner<'_> {
     /// Earlier bundles come first. `resolves_here` records which optional names are known to resolve to the cluster, or not to.
-    pub(super) fn next(&self, bundles: &[Bundle], resolves_here: &BTreeMap<Domain, bool>) -> Next {
+    pub(super) fn next(&self, bundles: &[Bundle], resolves_here: &BTreeMap<Domain, bool>) -> NextAction {
         let wanted: BTreeSet<&Domain> = bundles.iter().flat_map(|bundle| &bundle.names).collect();
         let mut unwanted = self.records.keys().filter(|name| !wanted.contains(name));
-        let next = bundles.iter().find_map(|bundle| self.next_of(bundle, resolves_here));
-        next.or_else(|| unwanted.find(|name| self.can_forget(name)).cloned().map(Next::Forget))
-            .unwrap_or(Next::Idle)
+        let next = bundles
+            .iter()
+            .find_map(|bundle| self.next_for_bundle(bundle, resolves_here));
+        next.or_else(|| {
+            unwanted
+                .find(|name| self.can_forget(name))
+                .cloned()
+                .map(NextAction::Forget)
+        })
+        .unwrap_or(NextAction::Idle)
     }
 
-    fn next_of(&self, bundle: &Bundle, resolves_here: &BTreeMap<Domain, bool>) -> Option<Next> {
-        let free = || bundle.names.iter().filter(|name| !self.is_in_backoff(name));
-        free().find(|name| self.is_due(name))?;
+    fn next_for_bundle(&self, bundle: &Bundle, resolves_here: &BTreeMap<Domain, bool>) -> Option<NextAction> {
+        let orderable = || bundle.names.iter().filter(|name| !self.is_in_backoff(name));
+        orderable().find(|name| self.is_due(name))?;
         let mut names = Vec::new();
-        for name in free() {
+        for name in orderable() {
             match resolves_here.get(name) {
                 _ if !bundle.is_optional || self.is_requested(name) => names.push(name),
                 Some(true) => names.push(name),
-                Some(false) if self.can_forget(name) => return Some(Next::Forget(name.clone())),
+                Some(false) if self.can_forget(name) => return Some(NextAction::Forget(name.clone())),
                 Some(false) => {}
-                None => return Some(Next::Resolve(name.clone())),
+                None => return Some(NextAction::Resolve(name.clone())),
             }
         }
         let first = *names.iter().find(|name| self.is_due(name))?;
         // A CA may refuse an order without saying which name caused it. Only separate orders can then identify that name.
-        let is_suspect = |name| self.failures(name) >= ORDERED_APART_AFTER;
+        let is_suspect = |name| self.failures(name) >= SEPARATE_ORDER_FAILURES_MIN;
         names.retain(|name| *name == first || self.failures(name) == 0 || !(is_suspect(first) || is_suspect(*name)));
-        Some(Next::Order(names.into_iter().cloned().collect()))
+        Some(NextAction::Order(names.into_iter().cloned().collect()))
     }
 
     /// The step that ends an order of these names.
     pub(super) fn failure_step(&self, names: &[Domain], error: &OrderError) -> OrderStep {
         let is_general = error.refused.is_empty();
-        let asked_for = error.retry_after.unwrap_or_default().min(RETRY_AFTER_MAX);
+        let requested_delay = error.retry_after.unwrap_or_default().min(RETRY_AFTER_MAX);
         let failure = |name: &Domain| {
             let general = (is_general && self.is_due(name)).then_some(&error.reason);
             let reason = one_line(error.refused.get(name).or(general)?);
             let count = self.failures(name).saturating_add(1);
             let wait = match self.certificate(name).filter(|_| error.is_outage) {
                 Some(old) => {
-                    let share = Duration::from_millis(old.end_ms.saturating_sub(self.now_ms) / OUTAGE_RETRIES_MIN);
-                    share.clamp(ORDER_RETRY_MIN, back_off(count))
+                    let lifetime_share =
+                        Duration::from_millis(old.expiry_ms.saturating_sub(self.now_ms) / OUTAGE_RETRIES_MIN);
+                    lifetime_share.clamp(ORDER_RETRY_MIN, backoff(count))
                 }
-                None => back_off(count),
+                None => backoff(count),
             };
-            let retry_ms = later(self.now_ms, wait.max(asked_for));
+            let retry_ms = add_duration_ms(self.now_ms, wait.max(requested_delay));
             let failure = OrderFailure {
                 count,
                 retry_ms,
@@ -134,7 +142,7 @@ impl Planner<'_> {
             failures: names.iter().filter_map(failure).collect(),
             // The orders of other bundles would fail in the same way.
             paused_until_ms: if is_general {
-                later(self.now_ms, ORDER_RETRY_MIN)
+                add_duration_ms(self.now_ms, ORDER_RETRY_MIN)
             } else {
                 0
             },
@@ -153,7 +161,7 @@ impl Planner<'_> {
         let is_good = |certificate: &Certificate| {
             self.now_ms < self.advice.renew_ms(certificate)
                 && certificate.authority == self.authority
-                && self.wrappers.is_wrapped_by_current(&certificate.key)
+                && self.wrapping_keys.is_wrapped_by_current(&certificate.key)
         };
         self.is_requested(name) || self.failures(name) > 0 || !self.certificate(name).is_some_and(is_good)
     }
@@ -165,8 +173,8 @@ impl Planner<'_> {
     /// Whether the row of an unwanted name can be deleted. A valid certificate stays, because the next leader may have a
     /// different cluster file.
     fn can_forget(&self, name: &Domain) -> bool {
-        let has_ended = self.certificate(name).is_none_or(|old| old.end_ms <= self.now_ms);
-        self.records.contains_key(name) && (has_ended || self.is_requested(name) || self.failures(name) > 0)
+        let has_expired = self.certificate(name).is_none_or(|old| old.expiry_ms <= self.now_ms);
+        self.records.contains_key(name) && (has_expired || self.is_requested(name) || self.failures(name) > 0)
     }
 
     fn is_requested(&self, name: &Domain) -> bool {
@@ -189,22 +197,24 @@ impl Planner<'_> {
 /// Whether the CA might request a challenge from one of these nodes before that node has it. `age` counts from the order's last
 /// step.
 pub(super) fn waits_for_nodes(order: &Order, age: Duration, mut nodes: impl Iterator<Item = NodeId>) -> bool {
-    !order.challenges.is_empty() && age < CHALLENGES_HELD_WITHIN && nodes.any(|node| !order.holders.contains(&node))
+    !order.challenges.is_empty()
+        && age < CHALLENGE_PROPAGATION_TIMEOUT
+        && nodes.any(|node| !order.serving_nodes.contains(&node))
 }
 
 /// When to renew a newly issued certificate. Its start date is ignored, because CAs backdate it.
 pub(super) fn renewal_ms(now_ms: u64, end_ms: u64) -> u64 {
-    now_ms + end_ms.saturating_sub(now_ms) / 100 * RENEWED_AT_PERCENT
+    now_ms + end_ms.saturating_sub(now_ms) / 100 * RENEWAL_LIFETIME_PERCENT
 }
 
 /// The backoff for a name after this many consecutive failures.
-fn back_off(failures: u32) -> Duration {
+fn backoff(failures: u32) -> Duration {
     let factor = ORDER_RETRY_FACTOR.saturating_pow(failures.saturating_sub(1));
     ORDER_RETRY_MIN.saturating_mul(factor).min(ORDER_RETRY_MAX)
 }
 
-fn later(now_ms: u64, by: Duration) -> u64 {
-    now_ms + by.as_secs() * 1_000
+fn add_duration_ms(now_ms: u64, duration: Duration) -> u64 {
+    now_ms + duration.as_secs() * 1_000
 }
 
 /// Sanitizes and truncates a CA's message for a row, the journal and a terminal.
@@ -238,8 +248,8 @@ mod tests {
         letters.chars().map(|letter| domain(&letter.to_string())).collect()
     }
 
-    fn order(letters: &str) -> Next {
-        Next::Order(names(letters))
+    fn order(letters: &str) -> NextAction {
+        NextAction::Order(names(letters))
     }
 
     fn refusing(letter: &str) -> OrderError {
@@ -265,13 +275,13 @@ mod tests {
             Planner {
                 records: &self.records,
                 authority: self.authority,
-                wrappers: &self.wrappers,
+                wrapping_keys: &self.wrappers,
                 advice: &self.advice,
                 now_ms: self.now_ms,
             }
         }
 
-        fn next(&self) -> Next {
+        fn next(&self) -> NextAction {
             let bundles = [("abc", false), ("xy", true)].map(|(letters, is_optional)| Bundle {
                 names: names(letters),
                 is_optional,
@@ -286,7 +296,7 @@ mod tests {
                 chain: String::new(),
                 key: self.wrappers.wrap(b"key").unwrap(),
                 renew_ms: renewal_ms(self.now_ms, end_ms),
-                end_ms,
+                expiry_ms: end_ms,
             };
             let record = NameRecord {
                 certificate: Some(certificate),
@@ -312,7 +322,7 @@ mod tests {
             let (mut refusals, mut certificates) = (Vec::new(), Vec::new());
             for minute in 0..minutes {
                 self.now_ms = minute * MINUTE_MS;
-                while let Next::Order(names) = self.next() {
+                while let NextAction::Order(names) = self.next() {
                     if names.contains(&domain("b")) {
                         self.fail(&names, error);
                         refusals.push(minute);
@@ -334,53 +344,54 @@ mod tests {
 
     #[test]
     fn certificate_is_renewed_when_due_on_ca_change_and_after_node_removal() {
-        let mut site = Fixture::new();
-        assert_eq!(site.next(), order("abc"));
-        site.issue(&names("abc"));
-        site.now_ms = 59 * DAY_MS;
-        assert_eq!(site.next(), Next::Idle);
-        site.now_ms = 60 * DAY_MS;
-        assert_eq!(site.next(), order("abc"));
-        site.issue(&names("abc"));
-        site.authority = "https://other.test/directory";
-        assert_eq!(site.next(), order("abc"));
-        site.issue(&names("abc"));
-        assert_eq!(site.next(), Next::Idle);
-        site.wrappers = site.wrappers.after_a_removal();
-        assert_eq!(site.next(), order("abc"));
+        let mut fixture = Fixture::new();
+        assert_eq!(fixture.next(), order("abc"));
+        fixture.issue(&names("abc"));
+        fixture.now_ms = 59 * DAY_MS;
+        assert_eq!(fixture.next(), NextAction::Idle);
+        fixture.now_ms = 60 * DAY_MS;
+        assert_eq!(fixture.next(), order("abc"));
+        fixture.issue(&names("abc"));
+        fixture.authority = "https://other.test/directory";
+        assert_eq!(fixture.next(), order("abc"));
+        fixture.issue(&names("abc"));
+        assert_eq!(fixture.next(), NextAction::Idle);
+        fixture.wrappers = fixture.wrappers.after_a_removal();
+        assert_eq!(fixture.next(), order("abc"));
     }
 
     #[test]
     fn renewal_info_can_only_advance_a_renewal() {
-        let mut site = Fixture::new();
-        site.issue(&names("abc"));
-        let certificate = site.planner().replaced_certificate(&names("abc")).unwrap().clone();
+        let mut fixture = Fixture::new();
+        fixture.issue(&names("abc"));
+        let certificate = fixture.planner().replaced_certificate(&names("abc")).unwrap().clone();
         for (advised_day, due_day) in [(5, 5), (80, 60)] {
-            site.advice
+            fixture
+                .advice
                 .record_window(&certificate, Some(advised_day * DAY_MS..advised_day * DAY_MS + 1), 0);
-            site.now_ms = (due_day - 1) * DAY_MS;
-            assert_eq!(site.next(), Next::Idle);
-            site.now_ms = due_day * DAY_MS;
-            assert_eq!(site.next(), order("abc"));
+            fixture.now_ms = (due_day - 1) * DAY_MS;
+            assert_eq!(fixture.next(), NextAction::Idle);
+            fixture.now_ms = due_day * DAY_MS;
+            assert_eq!(fixture.next(), order("abc"));
         }
-        site.fail(&names("abc"), &OrderError::fatal("no"));
-        assert!(site.planner().replaced_certificate(&names("abc")).is_none());
+        fixture.fail(&names("abc"), &OrderError::fatal("no"));
+        assert!(fixture.planner().replaced_certificate(&names("abc")).is_none());
     }
 
     #[test]
     fn outage_retries_speed_up_as_expiry_approaches() {
-        let mut site = Fixture::new();
-        site.issue(&names("abc"));
+        let mut fixture = Fixture::new();
+        fixture.issue(&names("abc"));
         let outage = OrderError {
             is_outage: true,
             ..OrderError::default()
         };
-        site.now_ms = 60 * DAY_MS;
-        (0..9).for_each(|_| site.fail(&names("abc"), &outage));
-        let mut wait_minutes = |minutes_left: u64, setback: &OrderError| {
-            site.now_ms = 90 * DAY_MS - minutes_left * MINUTE_MS;
-            site.fail(&names("abc"), setback);
-            (site.planner().failure(&domain("a")).unwrap().retry_ms - site.now_ms) / MINUTE_MS
+        fixture.now_ms = 60 * DAY_MS;
+        (0..9).for_each(|_| fixture.fail(&names("abc"), &outage));
+        let mut wait_minutes = |minutes_left: u64, error: &OrderError| {
+            fixture.now_ms = 90 * DAY_MS - minutes_left * MINUTE_MS;
+            fixture.fail(&names("abc"), error);
+            (fixture.planner().failure(&domain("a")).unwrap().retry_ms - fixture.now_ms) / MINUTE_MS
         };
         assert_eq!(
             [40_000, 480, 5, 0].map(|left| wait_minutes(left, &outage)),
@@ -391,50 +402,50 @@ mod tests {
 
     #[test]
     fn refused_name_backs_off_and_other_names_are_ordered_at_once() {
-        let mut site = Fixture::new();
-        let (refusals, certificates) = site.run(3 * 1_440, &refusing("b"));
+        let mut fixture = Fixture::new();
+        let (refusals, certificates) = fixture.run(3 * 1_440, &refusing("b"));
         assert_eq!(refusals, [0, 1, 5, 21, 85, 341, 1_365, 2_805, 4_245]);
-        assert_eq!((certificates, site.certified()), (vec![0], names("ac")));
+        assert_eq!((certificates, fixture.certified()), (vec![0], names("ac")));
     }
 
     #[test]
     fn name_causing_unattributed_refusals_is_isolated() {
-        let mut site = Fixture::new();
-        let (_, certificates) = site.run(3 * 1_440, &OrderError::fatal("no"));
-        assert_eq!((certificates, site.certified()), (vec![21, 21], names("ac")));
+        let mut fixture = Fixture::new();
+        let (_, certificates) = fixture.run(3 * 1_440, &OrderError::fatal("no"));
+        assert_eq!((certificates, fixture.certified()), (vec![21, 21], names("ac")));
     }
 
     #[test]
     fn retry_after_is_honoured_unless_an_administrator_requests_an_order() {
-        let mut site = Fixture::new();
+        let mut fixture = Fixture::new();
         let limited = OrderError {
             retry_after: Some(Duration::MAX),
             ..OrderError::fatal("too\nmany \u{1b}é".repeat(100))
         };
-        site.fail(&names("abc"), &limited);
-        let reason = &site.records[&domain("a")].failure.as_ref().unwrap().reason;
+        fixture.fail(&names("abc"), &limited);
+        let reason = &fixture.records[&domain("a")].failure.as_ref().unwrap().reason;
         assert!(reason.len() <= ORDER_REASON_BYTES_MAX && !reason.contains(char::is_control));
-        site.now_ms = 7 * DAY_MS - 1;
-        assert_eq!(site.next(), Next::Idle);
-        site.records.get_mut(&domain("b")).unwrap().is_renewal_requested = true;
-        assert_eq!(site.next(), order("b"));
-        site.now_ms += 1;
-        assert_eq!(site.next(), order("abc"));
+        fixture.now_ms = 7 * DAY_MS - 1;
+        assert_eq!(fixture.next(), NextAction::Idle);
+        fixture.records.get_mut(&domain("b")).unwrap().is_renewal_requested = true;
+        assert_eq!(fixture.next(), order("b"));
+        fixture.now_ms += 1;
+        assert_eq!(fixture.next(), order("abc"));
     }
 
     #[test]
     fn optional_name_is_ordered_only_while_it_resolves_to_the_cluster() {
-        let mut site = Fixture::new();
-        site.leads.clear();
-        site.issue(&names("abc"));
-        assert_eq!(site.next(), Next::Resolve(domain("x")));
-        site.leads = [(domain("x"), false), (domain("y"), true)].into();
-        assert_eq!(site.next(), order("y"));
-        site.fail(&names("y"), &refusing("y"));
-        site.leads.insert(domain("y"), false);
-        assert_eq!(site.next(), Next::Idle);
-        site.now_ms = MINUTE_MS;
-        assert_eq!(site.next(), Next::Forget(domain("y")));
+        let mut fixture = Fixture::new();
+        fixture.leads.clear();
+        fixture.issue(&names("abc"));
+        assert_eq!(fixture.next(), NextAction::Resolve(domain("x")));
+        fixture.leads = [(domain("x"), false), (domain("y"), true)].into();
+        assert_eq!(fixture.next(), order("y"));
+        fixture.fail(&names("y"), &refusing("y"));
+        fixture.leads.insert(domain("y"), false);
+        assert_eq!(fixture.next(), NextAction::Idle);
+        fixture.now_ms = MINUTE_MS;
+        assert_eq!(fixture.next(), NextAction::Forget(domain("y")));
     }
 
     #[test]
@@ -443,24 +454,24 @@ mod tests {
         let order = Order {
             names: names("a"),
             key: Vec::new(),
-            since_ms: 0,
+            last_step_ms: 0,
             url: Some(String::new()),
             challenges: vec![cluster_directory::Challenge::Dns { name, answer }],
-            holders: [1, 2].map(|node| NodeId([node; 16])).into(),
+            serving_nodes: [1, 2].map(|node| NodeId([node; 16])).into(),
         };
         let waits = |nodes, age| waits_for_nodes(&order, age, (1..=nodes).map(|node| NodeId([node; 16])));
         assert!(waits(3, Duration::ZERO));
-        assert!(!waits(2, Duration::ZERO) && !waits(3, CHALLENGES_HELD_WITHIN));
+        assert!(!waits(2, Duration::ZERO) && !waits(3, CHALLENGE_PROPAGATION_TIMEOUT));
     }
 
     #[test]
     fn removed_name_keeps_its_certificate_until_expiry() {
-        let mut site = Fixture::new();
-        site.issue(&names("z"));
-        site.now_ms = 89 * DAY_MS;
-        site.issue(&names("abc"));
-        assert_eq!(site.next(), Next::Idle);
-        site.now_ms = 90 * DAY_MS;
-        assert_eq!(site.next(), Next::Forget(domain("z")));
+        let mut fixture = Fixture::new();
+        fixture.issue(&names("z"));
+        fixture.now_ms = 89 * DAY_MS;
+        fixture.issue(&names("abc"));
+        assert_eq!(fixture.next(), NextAction::Idle);
+        fixture.now_ms = 90 * DAY_MS;
+        assert_eq!(fixture.next(), NextAction::Forget(domain("z")));
     }
 }

@@ -40,7 +40,7 @@ struct Advice {
 }
 
 fn key(certificate: &Certificate) -> Key {
-    (certificate.renew_ms, certificate.end_ms)
+    (certificate.renew_ms, certificate.expiry_ms)
 }
 
 impl RenewalAdvice {
@@ -86,18 +86,18 @@ impl RenewalAdvice {
             let due_ms = self
                 .0
                 .get(&key(certificate))
-                .map_or(first_ms, |known| known.next_poll_ms);
-            let is_due = (due_ms..certificate.end_ms).contains(&now_ms);
+                .map_or(first_ms, |advice| advice.next_poll_ms);
+            let is_due = (due_ms..certificate.expiry_ms).contains(&now_ms);
             (is_due && certificate.authority == authority).then_some(certificate)
         })
     }
 
     /// Chooses a random time in a new window (section 4.2). Without a window, the previous one applies.
-    pub(super) fn record_window(&mut self, certificate: &Certificate, window: Option<Range<u64>>, ask_again_ms: u64) {
+    pub(super) fn record_window(&mut self, certificate: &Certificate, window: Option<Range<u64>>, next_poll_ms: u64) {
         let advice = self.0.entry(key(certificate)).or_default();
-        advice.next_poll_ms = ask_again_ms;
+        advice.next_poll_ms = next_poll_ms;
         if let Some(window) = window
-            && advice.window.as_ref().is_none_or(|(known, _)| *known != window)
+            && advice.window.as_ref().is_none_or(|(previous, _)| *previous != window)
         {
             advice.window = Some((window.clone(), rand::random_range(window)));
         }
@@ -135,10 +135,12 @@ async fn fetch_renewal_info<F: Future<Output = anyhow::Result<(HeaderMap, Bytes)
 pub(super) fn identifier(chain: &str) -> Option<CertificateIdentifier<'static>> {
     let leaf = CertificateDer::from_pem_slice(chain.as_bytes()).ok()?;
     let (_, leaf) = parse_x509_certificate(&leaf).ok()?;
-    let issuer = leaf.iter_extensions().find_map(|one| match one.parsed_extension() {
-        ParsedExtension::AuthorityKeyIdentifier(issuer) => issuer.key_identifier.as_ref(),
-        _ => None,
-    })?;
+    let issuer = leaf
+        .iter_extensions()
+        .find_map(|extension| match extension.parsed_extension() {
+            ParsedExtension::AuthorityKeyIdentifier(issuer) => issuer.key_identifier.as_ref(),
+            _ => None,
+        })?;
     Some(CertificateIdentifier::new(
         Der::from(issuer.0),
         Der::from(leaf.raw_serial()),
@@ -159,7 +161,7 @@ mod tests {
     const CA: &str = "https://ca.test/directory";
     const HOUR_MS: u64 = 3_600_000;
     /// The renewal info URL for the issuer key `01 02 03` and a serial number whose first bit is set.
-    const INFO: &str = "https://ca.test/info/AQID.AIdlQyE";
+    const INFO_URL: &str = "https://ca.test/info/AQID.AIdlQyE";
 
     fn certificate() -> Certificate {
         let mut params = CertificateParams::new(["a.org".to_owned()]).unwrap();
@@ -171,7 +173,7 @@ mod tests {
             chain: params.self_signed(&KeyPair::generate().unwrap()).unwrap().pem(),
             key: Vec::new(),
             renew_ms: 1_000 * HOUR_MS,
-            end_ms: 1_500 * HOUR_MS,
+            expiry_ms: 1_500 * HOUR_MS,
         }
     }
 
@@ -185,28 +187,31 @@ mod tests {
         let records = BTreeMap::from(["a.org", "b.org"].map(|name| (domain(name), record.clone())));
         let mut advice = RenewalAdvice::default();
         let mut step = async |hour: u64, directory: &Value, info: &Value| {
-            let asked = RefCell::new(Vec::new());
+            let requested_urls = RefCell::new(Vec::new());
             let get = |url: String| {
                 let body = if url == CA { directory } else { info };
-                asked.borrow_mut().push(url);
+                requested_urls.borrow_mut().push(url);
                 let headers = HeaderMap::from_iter([(RETRY_AFTER, 7_200.into())]);
                 ready(Ok((headers, Bytes::from(body.to_string()))))
             };
             advice.update(&records, CA, hour * HOUR_MS, get).await;
-            (asked.into_inner().join(" "), advice.renew_ms(&certificate) / HOUR_MS)
+            (
+                requested_urls.into_inner().join(" "),
+                advice.renew_ms(&certificate) / HOUR_MS,
+            )
         };
-        let (without, with) = (json!({}), json!({ "renewalInfo": "https://ca.test/info" }));
+        let (without_info, with_info) = (json!({}), json!({ "renewalInfo": "https://ca.test/info" }));
         let window = |start, end| json!({ "suggestedWindow": { "start": start, "end": end } });
         let soon = window("1970-01-02T00:00:00Z", "1970-01-02T01:00:00Z");
         let empty = window("1970-01-01T00:00:00Z", "1970-01-01T00:00:00Z");
-        let both = format!("{CA} {INFO}");
-        assert_eq!(step(0, &with, &soon).await, (String::new(), 1_000));
-        assert_eq!(step(1, &without, &soon).await, (CA.to_owned(), 1_000));
-        assert_eq!(step(6, &with, &soon).await, (String::new(), 1_000));
-        assert_eq!(step(7, &with, &soon).await, (both.clone(), 24));
-        assert_eq!(step(8, &with, &soon).await, (String::new(), 24));
-        assert_eq!(step(9, &with, &empty).await, (both.clone(), 24));
-        assert_eq!(step(15, &with, &json!([])).await, (both, 24));
-        assert_eq!(step(1_500, &with, &soon).await.0, "");
+        let both_urls = format!("{CA} {INFO_URL}");
+        assert_eq!(step(0, &with_info, &soon).await, (String::new(), 1_000));
+        assert_eq!(step(1, &without_info, &soon).await, (CA.to_owned(), 1_000));
+        assert_eq!(step(6, &with_info, &soon).await, (String::new(), 1_000));
+        assert_eq!(step(7, &with_info, &soon).await, (both_urls.clone(), 24));
+        assert_eq!(step(8, &with_info, &soon).await, (String::new(), 24));
+        assert_eq!(step(9, &with_info, &empty).await, (both_urls.clone(), 24));
+        assert_eq!(step(15, &with_info, &json!([])).await, (both_urls, 24));
+        assert_eq!(step(1_500, &with_info, &soon).await.0, "");
     }
 }

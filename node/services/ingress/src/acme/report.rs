@@ -10,9 +10,9 @@ use membership::context::NodeContext;
 use node_base::clock::now_ms;
 
 use super::Acme;
-use super::limits::{OVERDUE_AFTER, TROUBLED_NAMES_MAX};
+use super::limits::{OVERDUE_DELAY, PROBLEM_NAMES_MAX};
 
-const OVERDUE: &str = "the certificate is due, but no node is ordering it: does the node that leads group 0 have this name and [acme] in its \
+const OVERDUE_MESSAGE: &str = "the certificate is due, but no node is ordering it: does the node that leads group 0 have this name and [acme] in its \
                        cluster file?";
 const LEVEL_TOO_LOW: &str =
     "the cluster orders certificates from level 6 on: holdfast upgrade status says how to get there";
@@ -28,7 +28,7 @@ pub fn rows(local: &NodeContext, orders: &Orders, records: &BTreeMap<Domain, Nam
         let record = records.get(name).unwrap_or(&empty);
         let mut row = row(name, record, orders, now_ms);
         if row.failure.is_none() && is_overdue(record, local.started.elapsed(), now_ms) {
-            (row.state, row.failure) = (CertificateState::Failing, Some(OVERDUE.to_owned()));
+            (row.state, row.failure) = (CertificateState::Failing, Some(OVERDUE_MESSAGE.to_owned()));
         }
         row
     });
@@ -43,9 +43,9 @@ pub fn problem_rows(local: &NodeContext, acme: &Acme) -> Vec<CertificateRow> {
     let is_too_low = local
         .allowed_level
         .last_seen()
-        .is_some_and(|mark| mark.level < Level::ONE_NAME);
+        .is_some_and(|mark| mark.level < Level::SERVICE_ADDRESSES);
     let mut rows = match acme.current_state() {
-        Some(known) => rows(local, &known.orders, &known.names.records),
+        Some(state) => rows(local, &state.orders, &state.names.records),
         None if is_too_low && local.config.acme.is_some() => {
             let failing = |row| CertificateRow {
                 state: CertificateState::Failing,
@@ -58,7 +58,7 @@ pub fn problem_rows(local: &NodeContext, acme: &Acme) -> Vec<CertificateRow> {
         None => Vec::new(),
     };
     rows.retain(|row| row.failure.is_some());
-    rows.truncate(TROUBLED_NAMES_MAX);
+    rows.truncate(PROBLEM_NAMES_MAX);
     rows
 }
 
@@ -68,14 +68,14 @@ fn row(name: &Domain, record: &NameRecord, orders: &Orders, now_ms: u64) -> Cert
     let state = match certificate {
         _ if is_ordered || record.is_renewal_requested => CertificateState::Ordering,
         _ if failure.is_some() => CertificateState::Failing,
-        Some(certificate) if now_ms < certificate.end_ms => CertificateState::Valid,
+        Some(certificate) if now_ms < certificate.expiry_ms => CertificateState::Valid,
         _ => CertificateState::Waiting,
     };
     let retry_ms = failure.map(|failure| failure.retry_ms);
     CertificateRow {
         name: name.to_string(),
         state,
-        end_ms: certificate.map(|certificate| certificate.end_ms),
+        end_ms: certificate.map(|certificate| certificate.expiry_ms),
         next_ms: retry_ms.or(certificate.map(|certificate| certificate.renew_ms)),
         failure: failure.map(|failure| failure.reason.clone()),
     }
@@ -84,7 +84,7 @@ fn row(name: &Domain, record: &NameRecord, orders: &Orders, now_ms: u64) -> Cert
 /// Whether a certificate has been due for too long. Only uptime counts, because a cluster that was down could not order.
 fn is_overdue(record: &NameRecord, uptime: Duration, now_ms: u64) -> bool {
     let renew_ms = record.certificate.as_ref().map_or(0, |old| old.renew_ms);
-    uptime.min(Duration::from_millis(now_ms.saturating_sub(renew_ms))) >= OVERDUE_AFTER
+    uptime.min(Duration::from_millis(now_ms.saturating_sub(renew_ms))) >= OVERDUE_DELAY
 }
 
 #[cfg(test)]
@@ -95,21 +95,21 @@ mod tests {
 
     #[test]
     fn name_is_overdue_after_being_due_for_an_hour_of_uptime() {
-        let hour_ms = OVERDUE_AFTER.as_secs() * 1_000;
+        let hour_ms = OVERDUE_DELAY.as_secs() * 1_000;
         let certificate = Certificate {
             authority: String::new(),
             chain: String::new(),
             key: Vec::new(),
             renew_ms: hour_ms,
-            end_ms: 9 * hour_ms,
+            expiry_ms: 9 * hour_ms,
         };
         let record = NameRecord {
             certificate: Some(certificate),
             ..NameRecord::default()
         };
-        assert!(is_overdue(&record, OVERDUE_AFTER, 2 * hour_ms));
-        assert!(!is_overdue(&record, OVERDUE_AFTER, 2 * hour_ms - 1));
-        assert!(!is_overdue(&record, OVERDUE_AFTER / 2, 8 * hour_ms));
-        assert!(is_overdue(&NameRecord::default(), OVERDUE_AFTER, hour_ms));
+        assert!(is_overdue(&record, OVERDUE_DELAY, 2 * hour_ms));
+        assert!(!is_overdue(&record, OVERDUE_DELAY, 2 * hour_ms - 1));
+        assert!(!is_overdue(&record, OVERDUE_DELAY / 2, 8 * hour_ms));
+        assert!(is_overdue(&NameRecord::default(), OVERDUE_DELAY, hour_ms));
     }
 }

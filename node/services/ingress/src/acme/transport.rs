@@ -16,7 +16,7 @@ use jiff::fmt::rfc2822::DateTimeParser;
 use net::http::{HttpsClient, https_client};
 use tokio::time::timeout;
 
-use super::limits::{CA_ANSWER_BYTES_MAX, CA_ANSWERS_WITHIN};
+use super::limits::{CA_REQUEST_TIMEOUT, CA_RESPONSE_BYTES_MAX};
 
 /// An HTTPS client for the CA. Cheap to clone.
 #[derive(Clone)]
@@ -45,7 +45,7 @@ impl Transport {
         let requested_delay =
             requested_delay.and_then(|value| parse_retry_after(value.to_str().ok()?, SystemTime::now()));
         *self.retry_after.lock().unwrap_or_else(PoisonError::into_inner) = requested_delay;
-        let body = Limited::new(body, CA_ANSWER_BYTES_MAX).collect().await;
+        let body = Limited::new(body, CA_RESPONSE_BYTES_MAX).collect().await;
         let body = body.map_err(|error| anyhow!(error))?.to_bytes();
         // The error page of a proxy or another web server would otherwise be reported as bad JSON.
         anyhow::ensure!(
@@ -64,7 +64,7 @@ impl HttpClient for Transport {
     ) -> Pin<Box<dyn Future<Output = Result<BytesResponse, Error>> + Send>> {
         let (transport, url) = (self.clone(), request.uri().clone());
         Box::pin(async move {
-            let response = timeout(CA_ANSWERS_WITHIN, transport.exchange(request)).await;
+            let response = timeout(CA_REQUEST_TIMEOUT, transport.exchange(request)).await;
             let response = response.unwrap_or_else(|_| Err(anyhow!("timed out waiting for the response")));
             let failed = |error| Error::Other(format!("request to {url} failed: {error:#}").into());
             response.map(BytesResponse::from).map_err(failed)

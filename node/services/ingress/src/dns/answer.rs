@@ -39,7 +39,7 @@ pub(super) fn reply(
     reply.metadata.response_code = match (&request.queries[..], zone) {
         _ if header.op_code != OpCode::Query => ResponseCode::NotImp,
         _ if request.version() > 0 => ResponseCode::BADVERS,
-        ([query], _) if !is_ours(&origin, query) => ResponseCode::Refused,
+        ([query], _) if !is_served(&origin, query) => ResponseCode::Refused,
         ([_], None) => ResponseCode::ServFail,
         ([query], Some(zone)) => look_up(zone, texts, query, &mut reply),
         _ => ResponseCode::FormErr,
@@ -65,37 +65,37 @@ pub(super) fn code_name(reply: &Message) -> &'static str {
 }
 
 /// Zone transfers are refused, because a secondary's copy would list dead nodes.
-fn is_ours(origin: &Name, query: &Query) -> bool {
+fn is_served(origin: &Name, query: &Query) -> bool {
     let is_transfer = matches!(query.query_type, RecordType::AXFR | RecordType::IXFR);
     query.query_class == DNSClass::IN && origin.zone_of(&query.name) && !is_transfer
 }
 
 fn look_up(zone: &Zone, texts: &[(Domain, String)], query: &Query, reply: &mut Message) -> ResponseCode {
-    let known = zone.records(&query.name);
-    let (mut exists, mut found) = (known.is_some(), known.unwrap_or_default().to_vec());
+    let zone_records = zone.records(&query.name);
+    let (mut exists, mut records) = (zone_records.is_some(), zone_records.unwrap_or_default().to_vec());
     for (owner, text) in texts {
         let Some(owner) = name(owner.as_str()) else { continue };
         exists |= query.name.zone_of(&owner);
         if owner == query.name {
-            found.extend(zone::txt_record(text));
+            records.extend(zone::txt_record(text));
         }
     }
-    let wanted = match query.query_type {
+    let record_type = match query.query_type {
         // One type is enough (RFC 8482 section 4.1).
-        RecordType::ANY => found.first().map(RData::record_type),
-        wanted => Some(wanted),
+        RecordType::ANY => records.first().map(RData::record_type),
+        record_type => Some(record_type),
     };
-    found.retain(|data| Some(data.record_type()) == wanted);
+    records.retain(|data| Some(data.record_type()) == record_type);
     // Rotate the records, because many clients use the first address.
-    let first = usize::from(reply.metadata.id).checked_rem(found.len());
-    found.rotate_left(first.unwrap_or(0));
+    let first = usize::from(reply.metadata.id).checked_rem(records.len());
+    records.rotate_left(first.unwrap_or(0));
     reply.metadata.authoritative = true;
-    if found.is_empty() {
+    if records.is_empty() {
         let at_origin = zone.records(&zone.origin).unwrap_or_default();
         let soa = at_origin.iter().filter(|data| data.record_type() == RecordType::SOA);
         reply.add_authorities(soa.map(|data| record(&zone.origin, data)));
     }
-    for data in &found {
+    for data in &records {
         // Echo the query's spelling: some resolvers randomize the letter case and compare it.
         reply.add_answer(record(&query.name, data));
         if let RData::NS(server) = data {

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use cluster_config::limits::ZONE_TTL_S;
-use membership::contact::limits::{CONTACT_EVERY, CONTACT_LASTS, CONTACT_WITHIN};
-use replication::limits::{DEAD_AFTER_MS, ELECTION_TIMEOUT_MS_MAX};
+use membership::contact::limits::{CONTACT_INTERVAL, CONTACT_TIMEOUT, CONTACT_TTL};
+use replication::limits::{ELECTION_TIMEOUT_MS_MAX, LIVENESS_TIMEOUT_MS};
 
 /// After a node goes silent, new connections reach a healthy one within this time.
-pub const FAILOVER_WITHIN: Duration = Duration::from_secs(40);
+pub const FAILOVER_TIME_MAX: Duration = Duration::from_secs(40);
 
 /// Largest query, in bytes.
 pub const DNS_QUERY_BYTES_MAX: usize = 1_232;
@@ -21,44 +21,50 @@ pub const DNS_CONNECTIONS_MAX: usize = 256;
 /// Such connections per client.
 pub const DNS_CONNECTIONS_PER_CLIENT_MAX: usize = 16;
 /// Maximum lifetime of such a connection.
-pub const DNS_CONNECTION_WITHIN: Duration = Duration::from_secs(10);
+pub const DNS_CONNECTION_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How long the holder of the floating addresses may be silent before it loses them.
-pub const HOLDER_SILENT_AFTER: Duration = Duration::from_secs(2);
+pub const HOLDER_SILENCE_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long the next holder waits after that timeout. The kernel drops an address up to two seconds late.
-pub const OVERLAP_ENDS_AFTER: Duration = Duration::from_secs(10);
+pub const ADDRESS_OVERLAP_DELAY: Duration = Duration::from_secs(10);
 /// How long a drained or unhealthy node waits for others to claim unheld floating addresses.
-pub const RELUCTANT_FOR: Duration = Duration::from_secs(3);
+pub const UNHEALTHY_CLAIM_DELAY: Duration = Duration::from_secs(3);
 /// How long a node does not claim the floating addresses after the kernel refused one.
-pub const UNFIT_FOR: Duration = Duration::from_secs(30);
+pub const CLAIM_FAILURE_BACKOFF: Duration = Duration::from_secs(30);
 /// How many times a new holder announces the addresses and prompts the previous holder's clients, since frames may be lost.
-pub const FIRST_ANNOUNCEMENTS: u64 = 5;
+pub const INITIAL_ANNOUNCEMENTS: u64 = 5;
 /// The holder repeats the announcement after this many renewals.
 pub const RENEWALS_PER_ANNOUNCEMENT: u64 = 30;
 /// Interval at which the holder lists its connections for another node. The other nodes take turns requesting the list.
-pub const LISTED_EVERY: Duration = Duration::from_secs(1);
+pub const CONNECTION_LIST_INTERVAL: Duration = Duration::from_secs(1);
 /// Timeout for a stopping node to hand over the floating addresses.
-pub const TURN_END_WITHIN: Duration = Duration::from_secs(1);
+pub const ADDRESS_HANDOVER_TIMEOUT: Duration = Duration::from_secs(1);
 
 // An election in the system group interrupts neither DNS answers nor floating addresses.
 const _: () = assert!(
-    (CONTACT_EVERY.as_secs() + CONTACT_WITHIN.as_secs()) * 1_000 + 2 * ELECTION_TIMEOUT_MS_MAX
-        < CONTACT_LASTS.as_secs() * 1_000
+    (CONTACT_INTERVAL.as_secs() + CONTACT_TIMEOUT.as_secs()) * 1_000 + 2 * ELECTION_TIMEOUT_MS_MAX
+        < CONTACT_TTL.as_secs() * 1_000
 );
-const _: () =
-    assert!(DEAD_AFTER_MS / 1_000 + 1 + CONTACT_LASTS.as_secs() + (ZONE_TTL_S as u64) < FAILOVER_WITHIN.as_secs());
-const _: () = assert!(CONTACT_LASTS.as_secs() + 2 <= OVERLAP_ENDS_AFTER.as_secs());
 const _: () = assert!(
-    CONTACT_LASTS.as_secs() + HOLDER_SILENT_AFTER.as_secs() + RELUCTANT_FOR.as_secs() + OVERLAP_ENDS_AFTER.as_secs()
-        < FAILOVER_WITHIN.as_secs()
+    LIVENESS_TIMEOUT_MS / 1_000 + 1 + CONTACT_TTL.as_secs() + (ZONE_TTL_S as u64) < FAILOVER_TIME_MAX.as_secs()
+);
+const _: () = assert!(CONTACT_TTL.as_secs() + 2 <= ADDRESS_OVERLAP_DELAY.as_secs());
+const _: () = assert!(
+    CONTACT_TTL.as_secs()
+        + HOLDER_SILENCE_TIMEOUT.as_secs()
+        + UNHEALTHY_CLAIM_DELAY.as_secs()
+        + ADDRESS_OVERLAP_DELAY.as_secs()
+        < FAILOVER_TIME_MAX.as_secs()
 );
 // The addresses remain until the sessions have closed.
 const _: () =
-    assert!(node_base::limits::SESSIONS_END_WITHIN.as_secs() + CONTACT_EVERY.as_secs() < CONTACT_LASTS.as_secs());
+    assert!(node_base::limits::SESSION_SHUTDOWN_TIMEOUT.as_secs() + CONTACT_INTERVAL.as_secs() < CONTACT_TTL.as_secs());
 
 mail_model::limits_table!("node: dns":
-    FAILOVER_WITHIN, DNS_QUERY_BYTES_MAX, DNS_DATAGRAM_BYTES_MAX,
-    DNS_BYTES_PER_SECOND, DNS_CONNECTIONS_MAX, DNS_CONNECTIONS_PER_CLIENT_MAX, DNS_CONNECTION_WITHIN, HOLDER_SILENT_AFTER,
-    OVERLAP_ENDS_AFTER, RELUCTANT_FOR, UNFIT_FOR, FIRST_ANNOUNCEMENTS, RENEWALS_PER_ANNOUNCEMENT, LISTED_EVERY,
-    TURN_END_WITHIN,
+    FAILOVER_TIME_MAX as "FAILOVER_WITHIN", DNS_QUERY_BYTES_MAX, DNS_DATAGRAM_BYTES_MAX, DNS_BYTES_PER_SECOND,
+    DNS_CONNECTIONS_MAX, DNS_CONNECTIONS_PER_CLIENT_MAX, DNS_CONNECTION_TIMEOUT as "DNS_CONNECTION_WITHIN",
+    HOLDER_SILENCE_TIMEOUT as "HOLDER_SILENT_AFTER", ADDRESS_OVERLAP_DELAY as "OVERLAP_ENDS_AFTER",
+    UNHEALTHY_CLAIM_DELAY as "RELUCTANT_FOR", CLAIM_FAILURE_BACKOFF as "UNFIT_FOR",
+    INITIAL_ANNOUNCEMENTS as "FIRST_ANNOUNCEMENTS", RENEWALS_PER_ANNOUNCEMENT,
+    CONNECTION_LIST_INTERVAL as "LISTED_EVERY", ADDRESS_HANDOVER_TIMEOUT as "TURN_END_WITHIN",
 );

@@ -19,6 +19,7 @@ mod zone;
 
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use cluster_directory::{Directory, Read, Unavailable};
 use hickory_proto::op::Message;
 use mail_model::{Domain, Level};
@@ -65,7 +66,9 @@ impl NameServer {
     /// Returns the reply to a query, and the maximum UDP size that its sender accepts.
     fn reply(&self, query: &[u8]) -> Option<(Message, usize)> {
         let zone = self.zone.borrow().clone();
-        let zone = zone.filter(|(_, until)| Instant::now() < *until).map(|(zone, _)| zone);
+        let zone = zone
+            .filter(|(_, expires_at)| Instant::now() < *expires_at)
+            .map(|(zone, _)| zone);
         let reply = answer::reply(&self.origin, zone.as_deref(), &self.texts.borrow(), query)?;
         metrics::counter!("holdfast_dns_answers_total", "code" => answer::code_name(&reply.0)).increment(1);
         Some(reply)
@@ -75,7 +78,7 @@ impl NameServer {
     async fn read_domains_and_dkim(&self, level: Level) -> Result<(Vec<Domain>, Vec<(String, String)>), Unavailable> {
         let mut domains = self.directory.domain_names(Read::Fresh).await?;
         domains.retain(|domain| cluster_config::dns::is_within_zone(domain.as_str(), &self.origin));
-        let dkim = match level >= Level::MAIL_OUT {
+        let dkim = match level >= Level::OUTBOUND_MAIL {
             true => dkim::records(&self.directory.dkim_keys(Read::Fresh).await?),
             false => Vec::new(),
         };
@@ -83,13 +86,14 @@ impl NameServer {
     }
 }
 
+#[async_trait]
 impl Worker for NameServer {
     const NAME: &'static str = "zone";
 
     async fn work(&self) {
         let mut contact = Contact::new(&self.local.replicator);
         let (mut domains, mut dkim, mut read_at) = (Vec::new(), Vec::new(), None);
-        let exits = self.local.config.outbound_routes().unwrap_or_default();
+        let outbound_routes = self.local.config.outbound_routes().unwrap_or_default();
         loop {
             let Some(confirmed) = contact.next().await else {
                 continue;
@@ -101,13 +105,13 @@ impl Worker for NameServer {
                 };
                 ((domains, dkim), read_at) = (read, Some(confirmed.token));
             }
-            let zone = Zone::of(&ZoneInputs {
+            let zone = Zone::build(&ZoneInputs {
                 origin: &self.origin,
                 service: &self.local.config.service,
                 nodes: &nodes,
                 domains: &domains,
                 dkim: &dkim,
-                exits: &exits,
+                outbound_routes: &outbound_routes,
                 serial: confirmed.token.0,
                 day: now_ms() / 86_400_000,
             });

@@ -4,13 +4,14 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use anyhow::Context;
+use async_trait::async_trait;
 use cluster_config::dns::PublicNode;
 use cluster_config::limits::PUBLIC_ADDRESSES_MAX;
 use cluster_config::{Listener, MailRole, NodeConfig};
 use cluster_directory::{Directory, NodeInfo, PublicEndpoints, Read, SetPublicEndpoints, Topology};
 use mail_model::Level;
 use membership::context::NodeContext;
-use membership::limits::{INVENTORY_EVERY, PEERS_EVERY};
+use membership::limits::{INVENTORY_RETRY_INTERVAL, PEER_RESOLVE_INTERVAL};
 use node_base::worker::Worker;
 use replication::{Health, ReplicaPlace};
 use tokio::net::lookup_host;
@@ -20,7 +21,7 @@ use tokio::time::sleep;
 pub fn public_nodes(topology: &Topology, health: &Health) -> Vec<PublicNode> {
     let public_node = |NodeInfo { id, record }: &NodeInfo| {
         let shelves = || topology.shelves.iter().filter(|shelf| shelf.record.node == *id);
-        let PublicEndpoints { addresses, ports } = record.public.clone().unwrap_or_default();
+        let PublicEndpoints { addresses, ports } = record.public_endpoints.clone().unwrap_or_default();
         let is_bad = |shelf| health.is_bad(ReplicaPlace { node: *id, shelf });
         PublicNode {
             name: record.name.clone(),
@@ -39,17 +40,18 @@ pub fn public_nodes(topology: &Topology, health: &Health) -> Vec<PublicNode> {
 /// and a recovered directory may have lost the addresses.
 pub struct Publisher(pub Arc<NodeContext>, pub Directory);
 
+#[async_trait]
 impl Worker for Publisher {
     const NAME: &'static str = "public-addresses";
 
     async fn work(&self) {
-        self.0.machines.wait_for_level(Level::ONE_NAME).await;
+        self.0.machines.wait_for_level(Level::SERVICE_ADDRESSES).await;
         loop {
             let published = self.publish().await;
             if let Err(error) = &published {
                 tracing::debug!(%error, "failed to publish this node's public addresses, will retry");
             }
-            sleep(published.map_or(INVENTORY_EVERY, |()| PEERS_EVERY)).await;
+            sleep(published.map_or(INVENTORY_RETRY_INTERVAL, |()| PEER_RESOLVE_INTERVAL)).await;
         }
     }
 }
@@ -57,34 +59,38 @@ impl Worker for Publisher {
 impl Publisher {
     async fn publish(&self) -> anyhow::Result<()> {
         let Self(local, directory) = self;
-        let own = local
+        let node_config = local
             .config
             .node(&local.name)
             .context("this node is not in the cluster file")?;
-        let mut addresses = own.public_addresses.clone();
+        let mut addresses = node_config.public_addresses.clone();
         if addresses.is_empty() {
             // If the lookup fails, the directory keeps the old addresses.
-            let found = lookup_host((own.host.as_str(), 0)).await?;
-            addresses = usable_addresses(own, found.map(|at| at.ip()).collect());
+            let found = lookup_host((node_config.host.as_str(), 0)).await?;
+            addresses = usable_addresses(node_config, found.map(|socket_address| socket_address.ip()).collect());
         }
         let is_public =
             |listener: Listener| !listener.is_local() && ![Listener::Quic, Listener::Admin].contains(&listener);
-        let listeners = own.listeners.iter().filter(|(listener, _)| is_public(**listener));
+        let listeners = node_config
+            .listeners
+            .iter()
+            .filter(|(listener, _)| is_public(**listener));
         let ports = listeners
-            .map(|(listener, at)| (listener.standard_port(), at.port))
+            .map(|(listener, socket_address)| (listener.standard_port(), socket_address.port))
             .collect();
         let public = PublicEndpoints { addresses, ports };
         let topology = directory
             .topology(Read::Local)
             .await?
             .context("the directory is not bootstrapped")?;
-        let is_published = |info: &NodeInfo| info.id == local.id && info.record.public.as_ref() == Some(&public);
+        let is_published =
+            |info: &NodeInfo| info.id == local.id && info.record.public_endpoints.as_ref() == Some(&public);
         if topology.nodes.iter().any(is_published) {
             return Ok(());
         }
         if public.addresses.is_empty() && local.config.service.zone.is_some() {
             tracing::warn!(
-                host = own.host,
+                host = node_config.host,
                 "this node is omitted from the zone: its host has no address that clients can use; set public_addresses"
             );
         }
@@ -95,19 +101,19 @@ impl Publisher {
 
 /// Filters a node's addresses to those that clients can use: the node must have a mail listener in that address family. Debian
 /// maps the machine's own name to 127.0.1.1, so a loopback address counts only if the cluster file gives it literally.
-pub(super) fn usable_addresses(node: &NodeConfig, mut found: Vec<IpAddr>) -> Vec<IpAddr> {
+pub(super) fn usable_addresses(node: &NodeConfig, mut addresses: Vec<IpAddr>) -> Vec<IpAddr> {
     let listeners = node
         .listeners
         .iter()
-        .filter(|(listener, _)| MailRole::of(**listener).is_some());
-    let bound: Vec<IpAddr> = listeners.flat_map(|(_, at)| at.bind.iter().copied()).collect();
-    found.retain(|address| {
+        .filter(|(listener, _)| MailRole::for_listener(**listener).is_some());
+    let bound: Vec<IpAddr> = listeners.flat_map(|(_, config)| config.bind.iter().copied()).collect();
+    addresses.retain(|address| {
         let is_local = address.is_loopback() || matches!(address, IpAddr::V6(v6) if v6.is_unicast_link_local());
         let has_listener = bound.iter().any(|bound| bound.is_ipv4() == address.is_ipv4());
         has_listener && (!is_local || node.host == address.to_string())
     });
-    found.sort_unstable();
-    found.dedup();
-    found.truncate(PUBLIC_ADDRESSES_MAX);
-    found
+    addresses.sort_unstable();
+    addresses.dedup();
+    addresses.truncate(PUBLIC_ADDRESSES_MAX);
+    addresses
 }

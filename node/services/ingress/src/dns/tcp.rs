@@ -7,7 +7,7 @@ use net::admission::Admission;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::time::timeout;
 
-use super::limits::{DNS_CONNECTION_WITHIN, DNS_QUERY_BYTES_MAX};
+use super::limits::{DNS_CONNECTION_TIMEOUT, DNS_QUERY_BYTES_MAX};
 use super::{NameServer, answer};
 
 impl NameServer {
@@ -45,5 +45,5 @@ pub(super) async fn serve_connection(
         }
     };
     // On an error or timeout, closing the connection is enough.
-    let _ = timeout(DNS_CONNECTION_WITHIN, queries).await;
+    let _ = timeout(DNS_CONNECTION_TIMEOUT, queries).await;
 }

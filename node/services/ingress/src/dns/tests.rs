@@ -14,7 +14,7 @@ use mail_model::Domain;
 use proptest::prelude::*;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
 
-use super::limits::{DNS_BYTES_PER_SECOND, DNS_CONNECTION_WITHIN};
+use super::limits::{DNS_BYTES_PER_SECOND, DNS_CONNECTION_TIMEOUT};
 use super::udp::ReplyRateLimit;
 use super::zone::{Zone, ZoneInputs};
 use super::{answer, public, tcp};
@@ -77,13 +77,13 @@ impl Fixture {
     fn reply(&self, bytes: &[u8]) -> Option<(Message, usize)> {
         let service = &self.config.service;
         let origin = service.zone.as_ref().unwrap();
-        let zone = Zone::of(&ZoneInputs {
+        let zone = Zone::build(&ZoneInputs {
             origin,
             service,
             nodes: &self.nodes,
             domains: &self.domains,
             dkim: &self.dkim,
-            exits: &self.exits,
+            outbound_routes: &self.exits,
             serial: 9,
             day: 20_000,
         });
@@ -117,7 +117,7 @@ impl Fixture {
 
 #[test]
 fn zone_serves_the_records_for_outbound_mail() {
-    let mut site = Fixture::new();
+    let mut fixture = Fixture::new();
     let (domain, helo, key) = ("lists.mail.example.org", "out.mail.example.org", "k".repeat(400));
     let sender = |number| Sender {
         node: "n1".to_owned(),
@@ -125,96 +125,99 @@ fn zone_serves_the_records_for_outbound_mail() {
         public: [192, 0, 2, number].into(),
         helo: Domain::new(helo).unwrap(),
     };
-    site.domains.push(Domain::new(domain).unwrap());
-    site.dkim.push(("s".to_owned(), key.clone()));
-    site.exits.senders = vec![sender(7), sender(8)];
+    fixture.domains.push(Domain::new(domain).unwrap());
+    fixture.dkim.push(("s".to_owned(), key.clone()));
+    fixture.exits.senders = vec![sender(7), sender(8)];
     for name in [ZONE, domain] {
-        assert_eq!(site.dig(&format!("s._domainkey.{name}"), TXT), key);
+        assert_eq!(fixture.dig(&format!("s._domainkey.{name}"), TXT), key);
     }
-    assert_eq!(site.dig(helo, A), "192.0.2.7, 192.0.2.8");
+    assert_eq!(fixture.dig(helo, A), "192.0.2.7, 192.0.2.8");
     let spf = "v=spf1 ip4:192.0.2.7 ip4:192.0.2.8 ~all";
-    assert_eq!([helo, domain].map(|name| site.dig(name, TXT)), [spf, spf]);
-    site.exits.has_smarthost = true;
-    assert_eq!([helo, domain].map(|name| site.dig(name, TXT)), [spf, ""]);
+    assert_eq!([helo, domain].map(|name| fixture.dig(name, TXT)), [spf, spf]);
+    fixture.exits.has_smarthost = true;
+    assert_eq!([helo, domain].map(|name| fixture.dig(name, TXT)), [spf, ""]);
 }
 
 #[test]
 fn i17_name_resolves_to_healthy_undrained_nodes_and_is_never_empty() {
-    let mut site = Fixture::new();
-    assert_eq!(site.dig(ZONE, A), "192.0.2.1, 192.0.2.2, 192.0.2.3");
-    site.nodes[0].is_healthy = false;
-    assert_eq!(site.dig(ZONE, A), "192.0.2.2, 192.0.2.3");
-    site.nodes[1].is_drained = true;
-    assert_eq!(site.dig(ZONE, A), "192.0.2.3");
-    site.nodes[2].is_healthy = false;
+    let mut fixture = Fixture::new();
+    assert_eq!(fixture.dig(ZONE, A), "192.0.2.1, 192.0.2.2, 192.0.2.3");
+    fixture.nodes[0].is_healthy = false;
+    assert_eq!(fixture.dig(ZONE, A), "192.0.2.2, 192.0.2.3");
+    fixture.nodes[1].is_drained = true;
+    assert_eq!(fixture.dig(ZONE, A), "192.0.2.3");
+    fixture.nodes[2].is_healthy = false;
     assert_eq!(
-        site.dig(ZONE, A),
+        fixture.dig(ZONE, A),
         "192.0.2.2",
         "a drained node is better than a dead one"
     );
-    site.nodes[1].is_healthy = false;
-    assert_eq!(site.dig(ZONE, A), "192.0.2.1, 192.0.2.2, 192.0.2.3");
+    fixture.nodes[1].is_healthy = false;
+    assert_eq!(fixture.dig(ZONE, A), "192.0.2.1, 192.0.2.2, 192.0.2.3");
 }
 
 #[test]
 fn ns_and_mx_do_not_change_with_health() {
-    let mut site = Fixture::new();
-    (site.nodes[0].is_healthy, site.nodes[1].is_drained) = (false, true);
-    assert_eq!(site.dig(ZONE, MX), "10 mx.mail.example.org.");
-    assert_eq!(site.dig("mx.mail.example.org", A), "192.0.2.1, 192.0.2.2, 192.0.2.3");
+    let mut fixture = Fixture::new();
+    (fixture.nodes[0].is_healthy, fixture.nodes[1].is_drained) = (false, true);
+    assert_eq!(fixture.dig(ZONE, MX), "10 mx.mail.example.org.");
+    assert_eq!(fixture.dig("mx.mail.example.org", A), "192.0.2.1, 192.0.2.2, 192.0.2.3");
     let servers = "n1.ns.mail.example.org., n2.ns.mail.example.org., n3.ns.mail.example.org.";
-    assert_eq!(site.dig(ZONE, NS), servers);
-    assert_eq!(site.send(&query(ZONE, NS)).additionals.len(), 3);
-    assert_eq!(site.dig("n1.ns.mail.example.org", A), "192.0.2.1");
+    assert_eq!(fixture.dig(ZONE, NS), servers);
+    assert_eq!(fixture.send(&query(ZONE, NS)).additionals.len(), 3);
+    assert_eq!(fixture.dig("n1.ns.mail.example.org", A), "192.0.2.1");
     let soa = "n1.ns.mail.example.org. hostmaster.example.org. 9 7200 1800 1209600 30";
-    assert_eq!(site.dig(ZONE, SOA), soa);
+    assert_eq!(fixture.dig(ZONE, SOA), soa);
 }
 
 #[test]
 fn i15_role_name_resolves_to_nodes_with_that_role() {
-    let mut site = Fixture::new();
+    let mut fixture = Fixture::new();
     let switch_off = |node: &mut PublicNode| node.ports.retain(|port, _| ![110, 995].contains(port));
-    switch_off(&mut site.nodes[0]);
-    assert_eq!(site.dig("pop.mail.example.org", A), "192.0.2.2, 192.0.2.3");
+    switch_off(&mut fixture.nodes[0]);
+    assert_eq!(fixture.dig("pop.mail.example.org", A), "192.0.2.2, 192.0.2.3");
     assert_eq!(
-        site.dig("_pop3s._tcp.mail.example.org", SRV),
+        fixture.dig("_pop3s._tcp.mail.example.org", SRV),
         "20 1 995 pop.mail.example.org."
     );
     // The names before it are aliases.
     assert_eq!(
-        site.dig("_submission._tcp.mail.example.org", SRV),
+        fixture.dig("_submission._tcp.mail.example.org", SRV),
         "10 1 587 mail.example.org."
     );
-    site.nodes.iter_mut().for_each(switch_off);
-    assert_eq!(site.dig("_pop3s._tcp.mail.example.org", SRV), "0 0 0 .");
-    assert_eq!(site.dig("pop.mail.example.org", A), "192.0.2.1, 192.0.2.2, 192.0.2.3");
+    fixture.nodes.iter_mut().for_each(switch_off);
+    assert_eq!(fixture.dig("_pop3s._tcp.mail.example.org", SRV), "0 0 0 .");
+    assert_eq!(
+        fixture.dig("pop.mail.example.org", A),
+        "192.0.2.1, 192.0.2.2, 192.0.2.3"
+    );
 }
 
 #[test]
 fn dead_node_is_omitted_even_if_it_has_the_only_ipv6_address() {
-    let mut site = Fixture::new();
-    site.nodes[0].addresses.push("2001:db8::1".parse().unwrap());
-    assert_eq!(site.dig(ZONE, AAAA), "2001:db8::1");
-    site.nodes[0].is_healthy = false;
-    assert_eq!(site.dig(ZONE, AAAA), "");
+    let mut fixture = Fixture::new();
+    fixture.nodes[0].addresses.push("2001:db8::1".parse().unwrap());
+    assert_eq!(fixture.dig(ZONE, AAAA), "2001:db8::1");
+    fixture.nodes[0].is_healthy = false;
+    assert_eq!(fixture.dig(ZONE, AAAA), "");
 }
 
 #[test]
 fn zone_answers_servfail_without_quorum_or_addresses() {
-    let mut site = Fixture::new();
-    site.has_contact = false;
+    let mut fixture = Fixture::new();
+    fixture.has_contact = false;
     for name in [ZONE, "nothing.mail.example.org"] {
-        assert_eq!(site.code(name, A), ResponseCode::ServFail);
+        assert_eq!(fixture.code(name, A), ResponseCode::ServFail);
     }
-    assert_eq!(site.code("example.org", A), ResponseCode::Refused);
-    site.has_contact = true;
-    site.nodes.iter_mut().for_each(|node| node.addresses.clear());
-    assert_eq!(site.code(ZONE, A), ResponseCode::ServFail);
+    assert_eq!(fixture.code("example.org", A), ResponseCode::Refused);
+    fixture.has_contact = true;
+    fixture.nodes.iter_mut().for_each(|node| node.addresses.clear());
+    assert_eq!(fixture.code(ZONE, A), ResponseCode::ServFail);
 }
 
 #[test]
 fn nxdomain_and_nodata_are_distinguished_and_include_the_soa() {
-    let site = Fixture::new();
+    let fixture = Fixture::new();
     let cases = [
         ("nothing.mail.example.org", ResponseCode::NXDomain),
         ("*.mail.example.org", ResponseCode::NXDomain),
@@ -223,7 +226,7 @@ fn nxdomain_and_nodata_are_distinguished_and_include_the_soa() {
         (ZONE, ResponseCode::NoError),
     ];
     for (name, code) in cases {
-        let reply = site.send(&query(name, AAAA));
+        let reply = fixture.send(&query(name, AAAA));
         let authorities = Vec::from_iter(reply.authorities.iter().map(|record| record.record_type()));
         assert_eq!(
             (reply.response_code, reply.answers.len(), authorities),
@@ -235,38 +238,38 @@ fn nxdomain_and_nodata_are_distinguished_and_include_the_soa() {
 
 #[test]
 fn a_mail_domain_in_the_zone_has_its_records_there() {
-    let mut site = Fixture::new();
-    site.domains = ["lists.mail.example.org", ZONE]
+    let mut fixture = Fixture::new();
+    fixture.domains = ["lists.mail.example.org", ZONE]
         .map(|name| Domain::new(name).unwrap())
         .into();
-    site.nodes[0].is_healthy = false;
-    for domain in &site.domains {
-        assert_eq!(site.dig(domain.as_str(), MX), "10 mx.mail.example.org.");
+    fixture.nodes[0].is_healthy = false;
+    for domain in &fixture.domains {
+        assert_eq!(fixture.dig(domain.as_str(), MX), "10 mx.mail.example.org.");
         assert_eq!(
-            site.dig(&format!("_imaps._tcp.{domain}"), SRV),
+            fixture.dig(&format!("_imaps._tcp.{domain}"), SRV),
             "0 1 993 mail.example.org."
         );
-        assert_eq!(site.dig(&format!("autoconfig.{domain}"), A), "192.0.2.2, 192.0.2.3");
+        assert_eq!(fixture.dig(&format!("autoconfig.{domain}"), A), "192.0.2.2, 192.0.2.3");
     }
 }
 
 #[test]
 fn supplied_txt_records_are_served_only_inside_the_zone() {
-    let mut site = Fixture::new();
+    let mut fixture = Fixture::new();
     let text = |name, text: &str| (Domain::new(name).unwrap(), text.to_owned());
     let (name, long) = ("_acme-challenge.new.mail.example.org", "x".repeat(300));
-    site.texts = vec![text(name, "one"), text(name, &long), text("example.org", "other")];
-    assert_eq!(site.dig(name, TXT), format!("one, {long}"));
-    assert_eq!(site.dig("new.mail.example.org", TXT), "");
-    assert_eq!(site.code("example.org", TXT), ResponseCode::Refused);
+    fixture.texts = vec![text(name, "one"), text(name, &long), text("example.org", "other")];
+    assert_eq!(fixture.dig(name, TXT), format!("one, {long}"));
+    assert_eq!(fixture.dig("new.mail.example.org", TXT), "");
+    assert_eq!(fixture.code("example.org", TXT), ResponseCode::Refused);
 }
 
 #[test]
 fn reply_preserves_query_case_and_rotates_addresses() {
-    let (site, mut query) = (Fixture::new(), query("MaIl.eXample.ORG", A));
+    let (fixture, mut query) = (Fixture::new(), query("MaIl.eXample.ORG", A));
     let first = [0, 1, 2].map(|id| {
         query.metadata.id = id;
-        let record = site.send(&query).answers.remove(0);
+        let record = fixture.send(&query).answers.remove(0);
         format!("{} {}", record.name.to_ascii(), record.data)
     });
     assert_eq!(
@@ -277,11 +280,11 @@ fn reply_preserves_query_case_and_rotates_addresses() {
 
 #[test]
 fn unsupported_and_out_of_zone_queries_get_no_records() {
-    let site = Fixture::new();
+    let fixture = Fixture::new();
     let code = |change: fn(&mut Message)| {
         let mut query = query(ZONE, A);
         change(&mut query);
-        let reply = site.send(&query);
+        let reply = fixture.send(&query);
         assert!(reply.answers.is_empty() && !reply.recursion_available && !reply.authoritative);
         u16::from(reply.response_code)
     };
@@ -294,8 +297,12 @@ fn unsupported_and_out_of_zone_queries_get_no_records() {
     assert_eq!(code(|it| it.queries.clear()), malformed);
     assert_eq!(code(|it| it.queries.push(it.queries[0].clone())), malformed);
     assert_eq!(code(|it| _ = it.edns.insert(Edns::new()).set_version(1)), too_new);
-    assert!(site.reply(&query(ZONE, A).into_response().to_vec().unwrap()).is_none());
-    assert_eq!(site.send(&query(ZONE, ANY)).answers.len(), 1);
+    assert!(
+        fixture
+            .reply(&query(ZONE, A).into_response().to_vec().unwrap())
+            .is_none()
+    );
+    assert_eq!(fixture.send(&query(ZONE, ANY)).answers.len(), 1);
 }
 
 #[test]
@@ -309,10 +316,10 @@ fn rfc_3225_3_a_reply_has_the_do_bit_of_its_query() {
 
 #[test]
 fn oversized_udp_reply_is_truncated() {
-    let (mut site, mut query) = (Fixture::new(), query(ZONE, A));
+    let (mut fixture, mut query) = (Fixture::new(), query(ZONE, A));
     let mut sent = |nodes, query: &Message| {
-        site.nodes = (1..=nodes).map(node).collect();
-        let reply = site.send(query);
+        fixture.nodes = (1..=nodes).map(node).collect();
+        let reply = fixture.send(query);
         (reply.truncation, reply.answers.len())
     };
     assert_eq!(sent(40, &query), (true, 0));
@@ -323,33 +330,33 @@ fn oversized_udp_reply_is_truncated() {
 
 #[tokio::test(start_paused = true)]
 async fn rate_limit_prevents_amplification_and_spares_other_networks() {
-    let (allowance, query) = (ReplyRateLimit::default(), query(ZONE, NS).to_vec().unwrap());
+    let (rate_limit, query) = (ReplyRateLimit::default(), query(ZONE, NS).to_vec().unwrap());
     let (reply, bytes_max) = Fixture::new().reply(&query).unwrap();
-    let sent = |to: [u8; 4]| allowance.datagram(to.into(), query.len(), &reply, bytes_max).unwrap();
-    let whole = reply.to_vec().unwrap().len();
-    let gained: usize = (0..2_000).map(|_| sent([198, 51, 100, 1]).len() - query.len()).sum();
-    assert!(gained as u64 <= DNS_BYTES_PER_SECOND, "{gained}");
+    let sent = |to: [u8; 4]| rate_limit.datagram(to.into(), query.len(), &reply, bytes_max).unwrap();
+    let full_reply_bytes = reply.to_vec().unwrap().len();
+    let amplified_bytes: usize = (0..2_000).map(|_| sent([198, 51, 100, 1]).len() - query.len()).sum();
+    assert!(amplified_bytes as u64 <= DNS_BYTES_PER_SECOND, "{amplified_bytes}");
     assert!(Message::from_vec(&sent([198, 51, 100, 1])).unwrap().truncation);
-    assert_eq!(sent([203, 0, 113, 1]).len(), whole);
+    assert_eq!(sent([203, 0, 113, 1]).len(), full_reply_bytes);
     tokio::time::advance(Duration::from_secs(1)).await;
-    assert_eq!(sent([198, 51, 100, 1]).len(), whole);
+    assert_eq!(sent([198, 51, 100, 1]).len(), full_reply_bytes);
 }
 
 #[tokio::test(start_paused = true)]
 async fn tcp_connection_serves_several_queries_and_times_out() {
-    let talk = async |sent: &[u8]| {
-        let ((mut client, server), began) = (duplex(64), tokio::time::Instant::now());
+    let exchange = async |sent: &[u8]| {
+        let ((mut client, server), start) = (duplex(64), tokio::time::Instant::now());
         client.write_all(sent).await.unwrap();
         tcp::serve_connection(server, |query| Some(query.repeat(2))).await;
-        let mut heard = Vec::new();
-        client.read_to_end(&mut heard).await.unwrap();
-        (heard, began.elapsed())
+        let mut received = Vec::new();
+        client.read_to_end(&mut received).await.unwrap();
+        (received, start.elapsed())
     };
     assert_eq!(
-        talk(b"\0\x01a\0\x01b\0\x09c").await,
-        (b"\0\x02aa\0\x02bb".to_vec(), DNS_CONNECTION_WITHIN)
+        exchange(b"\0\x01a\0\x01b\0\x09c").await,
+        (b"\0\x02aa\0\x02bb".to_vec(), DNS_CONNECTION_TIMEOUT)
     );
-    assert_eq!(talk(b"\xff\xff").await, (Vec::new(), Duration::ZERO));
+    assert_eq!(exchange(b"\xff\xff").await, (Vec::new(), Duration::ZERO));
 }
 
 #[test]
@@ -387,19 +394,19 @@ proptest! {
 
 #[test]
 fn the_zone_announces_an_mta_sts_policy_only_if_the_cluster_file_has_one() {
-    let mut site = Fixture::new();
-    site.domains = ["a", "b"]
+    let mut fixture = Fixture::new();
+    fixture.domains = ["a", "b"]
         .map(|label| Domain::new(&format!("{label}.{ZONE}")).unwrap())
         .into();
-    assert_eq!(site.code(&format!("_mta-sts.{ZONE}"), TXT), ResponseCode::NXDomain);
+    assert_eq!(fixture.code(&format!("_mta-sts.{ZONE}"), TXT), ResponseCode::NXDomain);
     let file = format!("{FILE}web = true\n[mta_sts]\ndomains = ['example.org', 'a.{ZONE}']");
-    site.config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file).unwrap();
-    let id = site.config.service.mta_sts.as_ref().unwrap().id();
+    fixture.config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file).unwrap();
+    let id = fixture.config.service.mta_sts.as_ref().unwrap().id();
     let record = format!("v=STSv1; id={id}day20000");
-    site.nodes[0].is_healthy = false;
+    fixture.nodes[0].is_healthy = false;
     for domain in [ZONE, "a.mail.example.org"] {
-        assert!(site.dig(&format!("_mta-sts.{domain}"), TXT).contains(&record));
-        assert_eq!(site.dig(&format!("mta-sts.{domain}"), A), site.dig(ZONE, A));
+        assert!(fixture.dig(&format!("_mta-sts.{domain}"), TXT).contains(&record));
+        assert_eq!(fixture.dig(&format!("mta-sts.{domain}"), A), fixture.dig(ZONE, A));
     }
-    assert_eq!(site.code(&format!("_mta-sts.b.{ZONE}"), TXT), ResponseCode::NXDomain);
+    assert_eq!(fixture.code(&format!("_mta-sts.b.{ZONE}"), TXT), ResponseCode::NXDomain);
 }

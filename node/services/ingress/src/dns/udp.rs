@@ -13,7 +13,7 @@ use std::time::Duration;
 use cluster_config::Networks;
 use hickory_proto::op::Message;
 use net::budget::{Client, RateLimiter};
-use net::limits::ACCEPT_PAUSE;
+use net::limits::ACCEPT_RETRY_DELAY;
 use nix::libc::{in_pktinfo, in6_pktinfo};
 use nix::sys::socket::{
     AddressFamily, ControlMessage, ControlMessageOwned, MsgFlags, SockFlag, SockType, SockaddrStorage, bind, recvmsg,
@@ -31,7 +31,7 @@ pub struct DnsUdpSocket(UdpSocket);
 
 /// A received query.
 struct ReceivedQuery {
-    bytes: usize,
+    len: usize,
     from: Option<SockaddrStorage>,
     /// The local address that received the query.
     to: Option<ControlMessageOwned>,
@@ -67,7 +67,7 @@ impl DnsUdpSocket {
             let (mut parts, mut control) = ([IoSliceMut::new(buffer)], nix::cmsg_space!(in6_pktinfo));
             let message = recvmsg(self.0.as_raw_fd(), &mut parts, Some(&mut control), MsgFlags::empty())?;
             Ok(ReceivedQuery {
-                bytes: message.bytes,
+                len: message.bytes,
                 from: message.address,
                 to: message.cmsgs()?.next(),
             })
@@ -135,14 +135,14 @@ impl ReplyRateLimit {
         bytes_max: usize,
     ) -> Option<Vec<u8>> {
         // Ignore `trusted_from`: those addresses are as easy to spoof as any other.
-        let client = Client::at(to, &Networks::default());
-        let mut rate = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if !rate.wait_time(client).is_zero() {
+        let client = Client::from_address(to, &Networks::default());
+        let mut limiter = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if !limiter.wait_time(client).is_zero() {
             metrics::counter!("holdfast_dns_limited_total").increment(1);
             return answer::encode(reply, query_bytes);
         }
         let datagram = answer::encode(reply, bytes_max)?;
-        rate.charge(client, datagram.len() as u64);
+        limiter.charge(client, datagram.len() as u64);
         Some(datagram)
     }
 }
@@ -159,15 +159,15 @@ impl NameServer {
             };
             match received {
                 Ok(query) => {
-                    if let Some((to, (reply, bytes_max))) = query.sender().zip(self.reply(&buffer[..query.bytes]))
-                        && let Some(datagram) = self.rate_limit.datagram(to, query.bytes, &reply, bytes_max)
+                    if let Some((to, (reply, bytes_max))) = query.sender().zip(self.reply(&buffer[..query.len]))
+                        && let Some(datagram) = self.rate_limit.datagram(to, query.len, &reply, bytes_max)
                     {
                         port.send(&datagram, &query);
                     }
                 }
                 Err(error) => {
                     tracing::warn!(%error, "failed to receive a DNS query");
-                    sleep(ACCEPT_PAUSE).await;
+                    sleep(ACCEPT_RETRY_DELAY).await;
                 }
             }
             // Yield, so that a flood cannot starve other tasks.

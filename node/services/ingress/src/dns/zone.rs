@@ -6,7 +6,7 @@
 
 use std::collections::HashMap;
 
-use cluster_config::dns::{self, AUTOCONFIG_HOSTS, MX_PREFERENCE, PublicNode, SERVICES};
+use cluster_config::dns::{self, AUTOCONFIG_HOSTS, MX_PREFERENCE, PublicNode, SRV_SERVICES};
 use cluster_config::limits::ZONE_TTL_S;
 use cluster_config::mta_sts::{HOST_LABEL, RECORD_LABEL};
 use cluster_config::sending::{OutboundRoutes, dkim_name};
@@ -27,7 +27,7 @@ pub(super) struct ZoneInputs<'a> {
     pub(super) domains: &'a [Domain],
     /// Each DKIM selector with its record.
     pub(super) dkim: &'a [(String, String)],
-    pub(super) exits: &'a OutboundRoutes,
+    pub(super) outbound_routes: &'a OutboundRoutes,
     /// The serial number. It increases with each change of the directory.
     pub(super) serial: u64,
     /// Days since 1970, in UTC.
@@ -55,7 +55,7 @@ pub(super) fn txt_record(text: &str) -> Option<RData> {
 
 impl Zone {
     /// Returns `None` until a node has published an address for mail clients and one for DNS.
-    pub(super) fn of(inputs: &ZoneInputs<'_>) -> Option<Self> {
+    pub(super) fn build(inputs: &ZoneInputs<'_>) -> Option<Self> {
         let ZoneInputs {
             origin, service, nodes, ..
         } = *inputs;
@@ -70,8 +70,15 @@ impl Zone {
         }
         let names = service.all_names();
         for name in names.iter().chain([origin]) {
-            let named = dns::advertised_nodes(nodes, &service.listeners_of(name));
-            zone.set_addresses(name.as_str(), if named.is_empty() { &default_nodes } else { &named });
+            let name_nodes = dns::advertised_nodes(nodes, &service.listeners_of(name));
+            zone.set_addresses(
+                name.as_str(),
+                if name_nodes.is_empty() {
+                    &default_nodes
+                } else {
+                    &name_nodes
+                },
+            );
         }
         let exchangers = dns::nodes_offering(nodes, &[Listener::Smtp]);
         if !exchangers.is_empty() {
@@ -114,7 +121,7 @@ impl Zone {
         if self.records(&exchanger).is_some() {
             self.add(domain.as_str(), RData::MX(MX::new(MX_PREFERENCE, exchanger)));
         }
-        for (label, listener, priority) in SERVICES {
+        for (label, listener, priority) in SRV_SERVICES {
             let (owner, target) = (format!("{label}.{domain}"), inputs.service.srv_target(listener));
             let ports = dns::ports(&dns::advertised_nodes(inputs.nodes, &[listener]), listener);
             if ports.is_empty() {
@@ -138,7 +145,7 @@ impl Zone {
             self.set_addresses(&format!("{HOST_LABEL}.{domain}"), &web);
             self.add(
                 &format!("{RECORD_LABEL}.{domain}"),
-                txt_record(&policy.record_on(inputs.day))?,
+                txt_record(&policy.record_for_day(inputs.day))?,
             );
         }
         Some(())
@@ -147,15 +154,15 @@ impl Zone {
     /// Adds the addresses of HELO names, and SPF records. A mail domain gets no SPF record if mail may leave from the unknown
     /// addresses of a smarthost. DMARC comes from the parent zone.
     fn add_senders(&mut self, inputs: &ZoneInputs<'_>) {
-        let senders = &inputs.exits.senders;
+        let senders = &inputs.outbound_routes.senders;
         let addresses = senders.iter().map(|sender| (&sender.helo, RData::from(sender.public)));
-        let domains = inputs.domains.iter().filter(|_| !inputs.exits.has_smarthost);
-        let spf = inputs.exits.spf().and_then(|spf| txt_record(&spf));
-        let named = senders.iter().map(|sender| &sender.helo).chain(domains);
+        let domains = inputs.domains.iter().filter(|_| !inputs.outbound_routes.has_smarthost);
+        let spf = inputs.outbound_routes.spf().and_then(|spf| txt_record(&spf));
+        let spf_owners = senders.iter().map(|sender| &sender.helo).chain(domains);
         // Mail clients use the service's names, so their addresses depend on node health.
         let (service, origin) = (inputs.service.all_names(), inputs.origin);
         let addresses = addresses.filter(|(helo, _)| !service.contains(helo) && *helo != origin);
-        for (owner, data) in addresses.chain(named.filter_map(|owner| Some((owner, spf.clone()?)))) {
+        for (owner, data) in addresses.chain(spf_owners.filter_map(|owner| Some((owner, spf.clone()?)))) {
             if let Some(records) = self.entry(owner.as_str()).filter(|records| !records.contains(&data)) {
                 records.push(data);
             }

@@ -15,7 +15,7 @@ pub fn connections(addresses: &[IpAddr]) -> io::Result<Vec<FloatingConnection>> 
     let mut found = Vec::new();
     for (table, is_v4) in [("/proc/net/tcp", true), ("/proc/net/tcp6", false)] {
         if addresses.iter().any(|address| address.is_ipv4() == is_v4) {
-            found.extend(fs::read_to_string(table)?.lines().filter_map(established));
+            found.extend(fs::read_to_string(table)?.lines().filter_map(parse_established));
         }
     }
     found.retain(|connection| addresses.contains(&connection.server.ip()));
@@ -24,7 +24,7 @@ pub fn connections(addresses: &[IpAddr]) -> io::Result<Vec<FloatingConnection>> 
 
 /// Parses a line of an established connection. A line has a number, the local endpoint, the remote endpoint, the state, and
 /// further fields.
-fn established(line: &str) -> Option<FloatingConnection> {
+fn parse_established(line: &str) -> Option<FloatingConnection> {
     let mut fields = line.split_ascii_whitespace().skip(1);
     let (server, client) = (parse_endpoint(fields.next()?)?, parse_endpoint(fields.next()?)?);
     (fields.next()? == ESTABLISHED).then_some(FloatingConnection { server, client })

@@ -51,10 +51,10 @@ fn advertisement(address: Ipv6Addr, mac: Mac) -> Vec<u8> {
 }
 
 /// A segment from the server side of a connection, with sequence and acknowledgment number 0.
-pub(super) fn segment(FloatingConnection { server, client }: FloatingConnection, prompt: ProbeFlags) -> Vec<u8> {
+pub(super) fn segment(FloatingConnection { server, client }: FloatingConnection, flags: ProbeFlags) -> Vec<u8> {
     let (from, to) = (server.port().to_be_bytes(), client.port().to_be_bytes());
     // Five words of header, the flags, a window of 1,024 bytes, room for the checksum, no urgent data.
-    let mut segment = [&from[..], &to, &[0; 8], &[5 << 4, prompt as u8, 4, 0, 0, 0, 0, 0]].concat();
+    let mut segment = [&from[..], &to, &[0; 8], &[5 << 4, flags as u8, 4, 0, 0, 0, 0, 0]].concat();
     let sum = checksum(
         &[
             &octets(server.ip())[..],

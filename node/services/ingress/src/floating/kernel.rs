@@ -26,7 +26,7 @@ use super::frames::{ProbeFlags, announcement, segment};
 pub struct Kernel {
     netlink: Handle,
     /// The packet socket, which is used only for sending.
-    frames: OwnedFd,
+    packet_socket: OwnedFd,
 }
 
 /// An address with its interface.
@@ -47,7 +47,10 @@ impl Kernel {
             let frames = socket(AddressFamily::Packet, SockType::Raw, flags, None)?;
             let (connection, netlink, _) = rtnetlink::new_connection()?;
             tokio::spawn(connection);
-            let kernel = Self { netlink, frames };
+            let kernel = Self {
+                netlink,
+                packet_socket: frames,
+            };
             // No interface has the index 0, and the kernel checks the capability first.
             kernel.delete(*sample, 0).await.map(|()| Some(kernel))
         };
@@ -59,19 +62,22 @@ impl Kernel {
 
     /// The interface for each address: the one that has another address of the same network.
     pub(super) fn find_interfaces(addresses: &[IpAddr]) -> anyhow::Result<Vec<InterfaceBinding>> {
-        let all: Vec<InterfaceAddress> = getifaddrs().context("list the interfaces")?.collect();
-        let place = |address: &IpAddr| {
-            let neighbour = all.iter().find(|own| is_in_network(*address, own));
-            let own = neighbour.with_context(|| format!("no interface is in the network of {address}"))?;
+        let interfaces: Vec<InterfaceAddress> = getifaddrs().context("list the interfaces")?.collect();
+        let find_binding = |address: &IpAddr| {
+            let neighbour = interfaces.iter().find(|interface| is_in_network(*address, interface));
+            let interface = neighbour.with_context(|| format!("no interface is in the network of {address}"))?;
             // An IPv4 address may have a label, as in eth0:1.
-            let name = own.interface_name.split(':').next().unwrap_or_default();
-            let is_own = own.address.and_then(ip) == Some(*address);
+            let name = interface.interface_name.split(':').next().unwrap_or_default();
+            let is_permanent_address = interface.address.and_then(ip) == Some(*address);
             ensure!(
-                !is_own,
+                !is_permanent_address,
                 "{name} has {address} as a permanent address; remove it from the machine's configuration"
             );
-            ensure!(own.flags.contains(InterfaceFlags::IFF_RUNNING), "{name} has no link");
-            let mut entries = all.iter().filter(|entry| entry.interface_name == name);
+            ensure!(
+                interface.flags.contains(InterfaceFlags::IFF_RUNNING),
+                "{name} has no link"
+            );
+            let mut entries = interfaces.iter().filter(|entry| entry.interface_name == name);
             let link = entries.find_map(|entry| entry.address?.as_link_addr().copied());
             let link = link.filter(|link| link.hatype() == nix::libc::ARPHRD_ETHER);
             let link = link.with_context(|| format!("{name} is not an Ethernet interface"))?;
@@ -80,18 +86,23 @@ impl Kernel {
                 link,
             })
         };
-        addresses.iter().map(place).collect()
+        addresses.iter().map(find_binding).collect()
     }
 
     /// Adds or renews an address. The kernel drops the address at `expires_at`.
-    pub(super) async fn add(&self, place: &InterfaceBinding, until: Instant) -> anyhow::Result<()> {
+    pub(super) async fn add(&self, binding: &InterfaceBinding, expires_at: Instant) -> anyhow::Result<()> {
         let mut lifetime = CacheInfo::default();
-        lifetime.ifa_valid = until.saturating_duration_since(Instant::now()).as_secs().try_into()?;
+        lifetime.ifa_valid = expires_at
+            .saturating_duration_since(Instant::now())
+            .as_secs()
+            .try_into()?;
         ensure!(
             lifetime.ifa_valid > 0,
             "the lease expired before the directory answered"
         );
-        let mut request = self.request(place.address, place.link.ifindex().try_into()?).replace();
+        let mut request = self
+            .request(binding.address, binding.link.ifindex().try_into()?)
+            .replace();
         // Only the current holder adds the address, so there is no duplicate, and duplicate address detection would take a
         // second.
         let flags = AddressAttribute::Flags(AddressFlags::Nodad | AddressFlags::Noprefixroute);
@@ -100,19 +111,19 @@ impl Kernel {
             .attributes
             .extend([AddressAttribute::CacheInfo(lifetime), flags]);
         let added = request.execute().await.map_err(io_error);
-        added.with_context(|| format!("add {}", place.address))
+        added.with_context(|| format!("add {}", binding.address))
     }
 
     /// Removes an address, if it is still there.
-    pub(super) async fn remove(&self, place: &InterfaceBinding) -> anyhow::Result<()> {
-        let removed = self.delete(place.address, place.link.ifindex().try_into()?).await;
-        removed.with_context(|| format!("remove {}", place.address))
+    pub(super) async fn remove(&self, binding: &InterfaceBinding) -> anyhow::Result<()> {
+        let removed = self.delete(binding.address, binding.link.ifindex().try_into()?).await;
+        removed.with_context(|| format!("remove {}", binding.address))
     }
 
     /// Announces an address to the neighbours.
     pub(super) fn announce(&self, InterfaceBinding { address, link }: &InterfaceBinding) -> anyhow::Result<()> {
         let frame = announcement(*address, link.addr().context("the interface has no address")?);
-        match sendto(self.frames.as_raw_fd(), &frame, link, MsgFlags::empty()) {
+        match sendto(self.packet_socket.as_raw_fd(), &frame, link, MsgFlags::empty()) {
             // A full queue loses this frame, and more will follow.
             Ok(_) | Err(Errno::EAGAIN | Errno::ENOBUFS) => Ok(()),
             Err(error) => Err(error).with_context(|| format!("announce {address}")),
@@ -135,7 +146,7 @@ impl Kernel {
 }
 
 /// Sends one segment on each connection. This machine must hold their floating addresses. Blocks.
-pub(super) fn send_probes(connections: &[FloatingConnection], prompt: ProbeFlags) -> io::Result<()> {
+pub(super) fn send_probes(connections: &[FloatingConnection], flags: ProbeFlags) -> io::Result<()> {
     let without_port = |end: SocketAddr| SockaddrStorage::from(SocketAddr::new(end.ip(), 0));
     let servers = BTreeSet::from_iter(connections.iter().map(|connection| connection.server));
     for server in servers {
@@ -146,7 +157,7 @@ pub(super) fn send_probes(connections: &[FloatingConnection], prompt: ProbeFlags
         let raw = socket(family, SockType::Raw, SockFlag::SOCK_CLOEXEC, SockProtocol::Tcp)?;
         bind(raw.as_raw_fd(), &without_port(server))?;
         for connection in connections.iter().filter(|connection| connection.server == server) {
-            let (segment, client) = (segment(*connection, prompt), without_port(connection.client));
+            let (segment, client) = (segment(*connection, flags), without_port(connection.client));
             // A client without a route must not keep the others waiting. A full queue loses this segment, and more will follow.
             let _ = sendto(raw.as_raw_fd(), &segment, &client, MsgFlags::empty());
         }
@@ -168,13 +179,13 @@ fn ip(address: SockaddrStorage) -> Option<IpAddr> {
 
 /// Whether `address` is in the network of `interface`. An interface address without a subnet, such as a floating address, has no
 /// neighbours.
-fn is_in_network(address: IpAddr, own: &InterfaceAddress) -> bool {
-    match (address, own.address.and_then(ip), own.netmask.and_then(ip)) {
-        (IpAddr::V4(address), Some(IpAddr::V4(own)), Some(IpAddr::V4(mask))) => {
-            mask.to_bits() != u32::MAX && address & mask == own & mask
+fn is_in_network(address: IpAddr, interface: &InterfaceAddress) -> bool {
+    match (address, interface.address.and_then(ip), interface.netmask.and_then(ip)) {
+        (IpAddr::V4(address), Some(IpAddr::V4(interface)), Some(IpAddr::V4(mask))) => {
+            mask.to_bits() != u32::MAX && address & mask == interface & mask
         }
-        (IpAddr::V6(address), Some(IpAddr::V6(own)), Some(IpAddr::V6(mask))) => {
-            mask.to_bits() != u128::MAX && address & mask == own & mask
+        (IpAddr::V6(address), Some(IpAddr::V6(interface)), Some(IpAddr::V6(mask))) => {
+            mask.to_bits() != u128::MAX && address & mask == interface & mask
         }
         _ => false,
     }

@@ -13,11 +13,12 @@ mod connections;
 mod frames;
 mod kernel;
 mod orphans;
-mod turns;
+mod terms;
 
 use std::net::IpAddr;
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use cluster_config::MailRole;
 use cluster_directory::{Directory, FloatingTerm, Read, SetFloatingHolder, Subject};
 use mail_model::{GroupId, Level, NodeId};
@@ -34,8 +35,10 @@ pub use self::connections::connections;
 use self::kernel::InterfaceBinding;
 pub use self::kernel::Kernel;
 use self::orphans::OrphanedConnections;
-use self::turns::{Fitness, Observation, Step, TurnTracker};
-use crate::dns::limits::{FIRST_ANNOUNCEMENTS, RENEWALS_PER_ANNOUNCEMENT, TURN_END_WITHIN, UNFIT_FOR};
+use self::terms::{Fitness, Observation, Step, TermTracker};
+use crate::dns::limits::{
+    ADDRESS_HANDOVER_TIMEOUT, CLAIM_FAILURE_BACKOFF, INITIAL_ANNOUNCEMENTS, RENEWALS_PER_ANNOUNCEMENT,
+};
 use crate::dns::public_nodes;
 
 /// The worker that claims, renews and releases the floating addresses.
@@ -49,7 +52,7 @@ pub struct Floating {
 }
 
 struct State {
-    turns: TurnTracker,
+    terms: TermTracker,
     /// The addresses that this node has added and not removed. The kernel may have expired them.
     bindings: Vec<InterfaceBinding>,
     /// The lease's expiry, and the number of consecutive renewals.
@@ -68,7 +71,7 @@ impl Floating {
             kernel,
             orphans: OrphanedConnections::new(local, calls),
             state: Mutex::new(State {
-                turns: TurnTracker::new(local.id),
+                terms: TermTracker::new(local.id),
                 bindings: Vec::new(),
                 lease: None,
                 last_error: None,
@@ -81,14 +84,14 @@ impl Floating {
     pub async fn leave(&self) {
         let leave = async {
             let state = &mut *self.state.lock().await;
-            let is_gone = self.drop_addresses(state).await;
-            let turn = self.directory.topology(Read::Fresh).await.ok()??.floating_term?;
-            self.propose_turn(state.turns.leave(turn, Instant::now()).filter(|_| is_gone)?)
+            let has_dropped = self.drop_addresses(state).await;
+            let term = self.directory.topology(Read::Fresh).await.ok()??.floating_term?;
+            self.propose_term(state.terms.leave(term, Instant::now()).filter(|_| has_dropped)?)
                 .await;
             Some(())
         };
         // If this fails, the other nodes take over as after a crash.
-        let _ = timeout(TURN_END_WITHIN, leave).await;
+        let _ = timeout(ADDRESS_HANDOVER_TIMEOUT, leave).await;
     }
 
     fn addresses(&self) -> &[IpAddr] {
@@ -100,22 +103,22 @@ impl Floating {
         let (state, mut contact) = (&mut *self.state.lock().await, Contact::new(&self.local.replicator));
         loop {
             if let Some(confirmed) = contact.next().await {
-                holder.send_replace(confirmed.topology.floating_term.and_then(|turn| turn.holder));
+                holder.send_replace(confirmed.topology.floating_term.and_then(|term| term.holder));
                 self.step(state, &confirmed).await;
             }
-            let holds = state.lease.is_some_and(|(until, _)| Instant::now() < until);
+            let holds = state.lease.is_some_and(|(expires_at, _)| Instant::now() < expires_at);
             metrics::gauge!("holdfast_floating_addresses_held").set(f64::from(u8::from(holds)));
         }
     }
 
     async fn step(&self, state: &mut State, confirmed: &ConfirmedTopology) {
-        let places = self.find_interfaces(state);
-        let observation = self.observe(confirmed, places.is_some());
-        match (state.turns.step(&observation, Instant::now()), places) {
-            (Step::Hold, Some(places)) => self.hold(state, places, confirmed.expires_at()).await,
+        let bindings = self.find_interfaces(state);
+        let observation = self.observe(confirmed, bindings.is_some());
+        match (state.terms.step(&observation, Instant::now()), bindings) {
+            (Step::Hold, Some(bindings)) => self.hold(state, bindings, confirmed.expires_at()).await,
             (step, _) => {
-                if let (true, Step::Pass(next)) = (self.drop_addresses(state).await, step) {
-                    self.propose_turn(next).await;
+                if let (true, Step::Propose(next)) = (self.drop_addresses(state).await, step) {
+                    self.propose_term(next).await;
                 }
             }
         }
@@ -124,20 +127,24 @@ impl Floating {
     /// Finds the interfaces for the addresses. Returns `None` if this node cannot hold them now.
     fn find_interfaces(&self, state: &mut State) -> Option<Vec<InterfaceBinding>> {
         let mut listeners = self.local.config.node(&self.local.name)?.listeners.keys();
-        let takes_clients = listeners.any(|listener| MailRole::of(*listener).is_some());
-        if !takes_clients || state.refused_at.is_some_and(|at| at.elapsed() < UNFIT_FOR) {
+        let serves_clients = listeners.any(|listener| MailRole::for_listener(*listener).is_some());
+        if !serves_clients
+            || state
+                .refused_at
+                .is_some_and(|refused_at| refused_at.elapsed() < CLAIM_FAILURE_BACKOFF)
+        {
             return None;
         }
-        let places = Kernel::find_interfaces(self.addresses());
-        match &places {
+        let bindings = Kernel::find_interfaces(self.addresses());
+        match &bindings {
             Ok(_) => state.last_error = None,
             Err(error) => self.report_error(state, error),
         }
-        places.ok()
+        bindings.ok()
     }
 
     fn observe(&self, ConfirmedTopology { topology, .. }: &ConfirmedTopology, can_hold: bool) -> Observation {
-        let (health, turn) = (
+        let (health, term) = (
             self.local.replicator.health(),
             topology.floating_term.unwrap_or_default(),
         );
@@ -145,7 +152,7 @@ impl Floating {
         let is_fit = nodes.any(|node| node.name == self.local.name && node.is_healthy && !node.is_drained);
         let is_gone = |holder| health.dead.contains(&holder) || topology.nodes.iter().all(|node| node.id != holder);
         Observation {
-            turn,
+            term,
             fitness: match (can_hold, is_fit) {
                 (false, _) => Fitness::Unable,
                 (true, false) => Fitness::LastResort,
@@ -153,23 +160,23 @@ impl Floating {
             },
             // Only the leader decides. Otherwise two nodes that cannot reach each other would take the addresses from each other
             // forever.
-            is_holder_silent: self.local.replicator.leads(GroupId::SYSTEM) && turn.holder.is_some_and(is_gone),
+            is_holder_silent: self.local.replicator.leads(GroupId::SYSTEM) && term.holder.is_some_and(is_gone),
         }
     }
 
-    async fn hold(&self, state: &mut State, places: Vec<InterfaceBinding>, until: Instant) {
-        if state.bindings != places && !self.drop_addresses(state).await {
+    async fn hold(&self, state: &mut State, bindings: Vec<InterfaceBinding>, expires_at: Instant) {
+        if state.bindings != bindings && !self.drop_addresses(state).await {
             return;
         }
-        let unbroken = state.lease.filter(|(end, _)| Instant::now() < *end);
-        let renewals = unbroken.map_or(0, |(_, renewals)| renewals + 1);
-        let should_announce = renewals < FIRST_ANNOUNCEMENTS || renewals.is_multiple_of(RENEWALS_PER_ANNOUNCEMENT);
-        state.bindings.clone_from(&places);
-        for place in &places {
-            let added = self.kernel.add(place, until).await;
+        let valid_lease = state.lease.filter(|(end, _)| Instant::now() < *end);
+        let renewals = valid_lease.map_or(0, |(_, renewals)| renewals + 1);
+        let should_announce = renewals < INITIAL_ANNOUNCEMENTS || renewals.is_multiple_of(RENEWALS_PER_ANNOUNCEMENT);
+        state.bindings.clone_from(&bindings);
+        for binding in &bindings {
+            let added = self.kernel.add(binding, expires_at).await;
             if let Err(error) = added.and_then(|()| {
                 if should_announce {
-                    self.kernel.announce(place)
+                    self.kernel.announce(binding)
                 } else {
                     Ok(())
                 }
@@ -178,7 +185,7 @@ impl Floating {
                 return self.report_error(state, &error);
             }
         }
-        state.lease = Some((until, renewals));
+        state.lease = Some((expires_at, renewals));
         self.orphans.probe_clients(renewals);
         if renewals == 0 {
             let addresses = Vec::from_iter(self.addresses().iter().map(ToString::to_string)).join(" and ");
@@ -192,8 +199,8 @@ impl Floating {
     /// Removes the addresses. Returns whether this machine certainly has none of them any more.
     async fn drop_addresses(&self, state: &mut State) -> bool {
         state.lease = None;
-        while let Some(place) = state.bindings.last() {
-            if let Err(error) = self.kernel.remove(place).await {
+        while let Some(binding) = state.bindings.last() {
+            if let Err(error) = self.kernel.remove(binding).await {
                 self.report_error(state, &error);
                 return false;
             }
@@ -202,7 +209,7 @@ impl Floating {
         true
     }
 
-    async fn propose_turn(&self, next: FloatingTerm) {
+    async fn propose_term(&self, next: FloatingTerm) {
         // The next read shows which node won.
         if let Err(error) = self.directory.change(SetFloatingHolder { next }).await {
             tracing::debug!(%error, "failed to change the holder of the floating addresses");
@@ -222,11 +229,12 @@ impl Floating {
     }
 }
 
+#[async_trait]
 impl Worker for Floating {
     const NAME: &'static str = "floating-addresses";
 
     async fn work(&self) {
-        self.local.machines.wait_for_level(Level::ONE_NAME).await;
+        self.local.machines.wait_for_level(Level::SERVICE_ADDRESSES).await;
         let (holder_tx, holder) = watch::channel(None);
         tokio::join!(self.run_holder_loop(holder_tx), self.orphans.follow(holder));
     }

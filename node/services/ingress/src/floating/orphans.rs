@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use anyhow::Context;
 use cluster_config::admin::{FloatingConnection, ListFloatingConnections};
 use mail_model::NodeId;
-use membership::contact::limits::CONTACT_WITHIN;
+use membership::contact::limits::CONTACT_TIMEOUT;
 use membership::context::NodeContext;
 use membership::node_calls::NodeCalls;
 use tokio::sync::watch;
@@ -20,7 +20,7 @@ use tokio::time::{sleep, timeout};
 
 use super::frames::ProbeFlags;
 use super::kernel;
-use crate::dns::limits::{FIRST_ANNOUNCEMENTS, LISTED_EVERY};
+use crate::dns::limits::{CONNECTION_LIST_INTERVAL, INITIAL_ANNOUNCEMENTS};
 
 /// Tracks the holder's connections, to reset them after a failover.
 pub(super) struct OrphanedConnections {
@@ -42,12 +42,12 @@ impl OrphanedConnections {
     /// Periodically copies the holder's list while another node is the holder. Never returns.
     pub(super) async fn follow(&self, holder: watch::Receiver<Option<NodeId>>) {
         loop {
-            let others = self.local.machines.current().nodes.len().saturating_sub(1).max(1);
-            sleep(LISTED_EVERY.saturating_mul(others.try_into().unwrap_or(u32::MAX))).await;
+            let other_node_count = self.local.machines.current().nodes.len().saturating_sub(1).max(1);
+            sleep(CONNECTION_LIST_INTERVAL.saturating_mul(other_node_count.try_into().unwrap_or(u32::MAX))).await;
             let Some(holder) = holder.borrow().filter(|holder| *holder != self.local.id) else {
                 continue;
             };
-            match self.list_of(holder).await {
+            match self.fetch_connections(holder).await {
                 Ok(list) => self.store_connections(list.into()),
                 // Keep the old list: it matters most when its node no longer answers.
                 Err(error) => tracing::debug!(%error, "failed to list the connections of the floating address holder"),
@@ -57,29 +57,29 @@ impl OrphanedConnections {
 
     /// Sends probes to the clients. `renewals` counts how often this node has renewed the addresses since it took them.
     pub(super) fn probe_clients(&self, renewals: u64) {
-        let known = self.lock_connections().clone();
-        if known.is_empty() {
+        let connections = self.lock_connections().clone();
+        if connections.is_empty() {
             return;
         }
-        if renewals >= FIRST_ANNOUNCEMENTS {
+        if renewals >= INITIAL_ANNOUNCEMENTS {
             return self.store_connections(Arc::default());
         }
-        let prompt = [ProbeFlags::SynAck, ProbeFlags::Ack][usize::from(renewals % 2 == 1)];
+        let flags = [ProbeFlags::SynAck, ProbeFlags::Ack][usize::from(renewals % 2 == 1)];
         // The next renewal must not wait for this.
         drop(spawn_blocking(move || {
-            if let Err(error) = kernel::send_probes(&known, prompt) {
+            if let Err(error) = kernel::send_probes(&connections, flags) {
                 tracing::warn!(%error, "failed to reset the connections of the previous floating address holder");
             }
         }));
     }
 
-    async fn list_of(&self, holder: NodeId) -> anyhow::Result<Vec<FloatingConnection>> {
+    async fn fetch_connections(&self, holder: NodeId) -> anyhow::Result<Vec<FloatingConnection>> {
         let cluster = self.local.cluster();
         let node = cluster
             .node(&self.local.names.node(holder))
             .context("the holder is not a known node")?;
         timeout(
-            CONTACT_WITHIN,
+            CONTACT_TIMEOUT,
             Box::pin(self.calls.call(node, &ListFloatingConnections {})),
         )
         .await?

@@ -17,7 +17,7 @@ pub(super) struct Bearer {
 }
 
 impl Bearer {
-    pub(super) fn of_oauthbearer(response: &[u8]) -> Result<Self, SaslError> {
+    pub(super) fn parse_oauthbearer(response: &[u8]) -> Result<Self, SaslError> {
         let (header, rest) = Header::read(text(response)?)?;
         if matches!(header.binding, Binding::Used(_)) {
             return Err(SaslError::Form);
@@ -27,7 +27,7 @@ impl Bearer {
         Ok(Self { name, token })
     }
 
-    pub(super) fn of_xoauth2(response: &[u8]) -> Result<Self, SaslError> {
+    pub(super) fn parse_xoauth2(response: &[u8]) -> Result<Self, SaslError> {
         let pairs = text(response)?;
         let (name, token) = (value(pairs, "user=")?.to_owned(), token(pairs)?);
         if name.len() > SASL_TEXT_BYTES_MAX {
@@ -67,7 +67,7 @@ mod tests {
     fn rfc_7628_4_1_the_example_has_a_name_and_a_token() {
         let example = "bixhPXVzZXJAZXhhbXBsZS5jb20sAWhvc3Q9c2VydmVyLmV4YW1wbGUuY29tAXBvcnQ9MTQzAWF1dGg9QmVhcmVyIHZGOWRmdDRxbVRjMk52\
                        YjNSbGNrQmhiSFJoZG1semRHRXVZMjl0Q2c9PQEB";
-        let Bearer { name, token } = Bearer::of_oauthbearer(&STANDARD.decode(example).unwrap()).unwrap();
+        let Bearer { name, token } = Bearer::parse_oauthbearer(&STANDARD.decode(example).unwrap()).unwrap();
         assert_eq!(name, "user@example.com");
         assert_eq!(token.expose(), "vF9dft4qmTc2Nvb3RlckBhbHRhdmlzdGEuY29tCg==");
     }
@@ -83,8 +83,8 @@ mod tests {
             "n,,\x01auth=Basic a\x01\x01",
             "p=tls-exporter,,\x01auth=Bearer a\x01\x01",
         ] {
-            assert!(Bearer::of_oauthbearer(wrong.as_bytes()).is_err(), "{wrong:?}");
+            assert!(Bearer::parse_oauthbearer(wrong.as_bytes()).is_err(), "{wrong:?}");
         }
-        assert!(Bearer::of_xoauth2(b"auth=Bearer a\x01\x01").is_err());
+        assert!(Bearer::parse_xoauth2(b"auth=Bearer a\x01\x01").is_err());
     }
 }

@@ -36,7 +36,7 @@ impl Header {
             },
             authzid: match authzid {
                 "" => String::new(),
-                _ => name(authzid.strip_prefix("a=").ok_or(SaslError::Form)?)?,
+                _ => parse_name(authzid.strip_prefix("a=").ok_or(SaslError::Form)?)?,
             },
         };
         Ok((header, rest))
@@ -44,7 +44,7 @@ impl Header {
 }
 
 /// Reads a name in which `=2C` stands for a comma and `=3D` for `=`.
-pub(super) fn name(text: &str) -> Result<String, SaslError> {
+pub(super) fn parse_name(text: &str) -> Result<String, SaslError> {
     if text.len() > SASL_TEXT_BYTES_MAX {
         return Err(SaslError::TooLong);
     }
@@ -61,9 +61,9 @@ mod tests {
 
     #[test]
     fn rfc_5801_4_names_have_two_escapes() {
-        assert_eq!(name("a=2Cb=3D2C").as_deref(), Ok("a,b=2C"));
+        assert_eq!(parse_name("a=2Cb=3D2C").as_deref(), Ok("a,b=2C"));
         for wrong in ["a=", "a=2D", "a\0"] {
-            assert_eq!(name(wrong), Err(SaslError::Form), "{wrong}");
+            assert_eq!(parse_name(wrong), Err(SaslError::Form), "{wrong}");
         }
     }
 }

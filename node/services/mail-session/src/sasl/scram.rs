@@ -44,7 +44,7 @@ impl ClientFirst {
         }
         Ok(Self {
             header,
-            name: gs2::name(name)?,
+            name: gs2::parse_name(name)?,
             nonce: nonce.to_owned(),
             bare: bare.to_owned(),
         })
@@ -86,7 +86,7 @@ fn text(response: &[u8]) -> Result<&str, SaslError> {
 
 /// The values of the first two attributes, which must have these names.
 fn attributes<'m>(message: &'m str, names: [&str; 2]) -> Result<[&'m str; 2], SaslError> {
-    let mut all = message.split(',');
-    let [first, second] = names.map(|name| all.next()?.strip_prefix(name));
+    let mut fields = message.split(',');
+    let [first, second] = names.map(|name| fields.next()?.strip_prefix(name));
     Ok([first.ok_or(SaslError::Form)?, second.ok_or(SaslError::Form)?])
 }

@@ -10,7 +10,7 @@ use super::*;
 use crate::SessionContext;
 
 /// The keys of the password "pencil" with the salt of RFC 7677 section 3.
-const KEYS_OF_THE_RFC: &str = "4096:W22ZaJ0SNY7soEsUEjb6gQ==$WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=:\
+const RFC_KEYS: &str = "4096:W22ZaJ0SNY7soEsUEjb6gQ==$WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=:\
                                wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=";
 
 #[tokio::test]
@@ -31,7 +31,7 @@ async fn rfc_7677_3_the_example_logs_in() {
         .unwrap();
     let credentials = vec![Credential {
         scheme: SCRAM.to_owned(),
-        value: KEYS_OF_THE_RFC.to_owned(),
+        value: RFC_KEYS.to_owned(),
     }];
     services
         .directory
@@ -40,9 +40,12 @@ async fn rfc_7677_3_the_example_logs_in() {
         .unwrap();
     let first = ClientFirst::read(b"n,,n=user,r=rOprNGfwEbeRWgbNEkqO").unwrap();
     let salt = services.auth.salt("user").await.unwrap();
-    let ours = ServerFirst::new(first, &[], "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0", salt);
+    let server_first = ServerFirst::new(first, &[], "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0", salt);
     let nonce = "r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0";
-    assert_eq!(ours.message, format!("{nonce},s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096"));
+    assert_eq!(
+        server_first.message,
+        format!("{nonce},s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096")
+    );
     let (_client, connection) = pair(Peer::Local, None);
     let shared = &services.session;
     let context = SessionContext {
@@ -52,15 +55,18 @@ async fn rfc_7677_3_the_example_logs_in() {
         settings: shared.settings.clone(),
         stopping: shared.stopping.clone(),
     };
-    let applicant = LoginClient {
+    let login_client = LoginClient {
         context: &context,
         protocol: "imap",
         connection: &connection,
     };
-    let respond = |exchange, text: String| applicant.step(Some(exchange), SaslStep::Response(Response(text.into())));
-    let last = format!("c=biws,{nonce},p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=");
-    let Outcome::Challenge(signature, exchange) =
-        respond(Exchange(Box::new(ExpectedResponse::ScramFinal(ours))), last).await
+    let respond = |exchange, text: String| login_client.step(Some(exchange), SaslStep::Response(Response(text.into())));
+    let client_final = format!("c=biws,{nonce},p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=");
+    let Outcome::Challenge(signature, exchange) = respond(
+        Exchange(Box::new(ExpectedResponse::ScramFinal(server_first))),
+        client_final,
+    )
+    .await
     else {
         panic!("the proof is right");
     };

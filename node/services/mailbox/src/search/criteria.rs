@@ -31,7 +31,7 @@ pub(super) enum Predicate {
     And(Vec<Predicate>),
     Or(Box<Predicate>, Box<Predicate>),
     Not(Box<Predicate>),
-    Has(SystemFlags),
+    Flag(SystemFlags),
     Recent,
     /// The message has the keyword with this number in the mailbox.
     Keyword(usize),
@@ -76,24 +76,24 @@ impl Criteria {
     }
 
     /// Whether the message matches. `None` if the data read so far is not sufficient.
-    pub(super) fn evaluate(&self, facts: &MessageData<'_>) -> Option<bool> {
-        facts.evaluate(&self.root)
+    pub(super) fn evaluate(&self, data: &MessageData<'_>) -> Option<bool> {
+        data.evaluate(&self.root)
     }
 
     fn compile(&mut self, filter: &Filter, view: &MailboxView) -> Result<Predicate, LimitExceeded> {
         Ok(match filter {
             Filter::All => Predicate::All,
             Filter::And(filters) => {
-                let tests = filters.iter().map(|filter| self.compile(filter, view));
-                Predicate::And(tests.collect::<Result<_, _>>()?)
+                let predicates = filters.iter().map(|filter| self.compile(filter, view));
+                Predicate::And(predicates.collect::<Result<_, _>>()?)
             }
             Filter::Or(one, other) => {
                 Predicate::Or(Box::new(self.compile(one, view)?), Box::new(self.compile(other, view)?))
             }
             Filter::Not(filter) => Predicate::Not(Box::new(self.compile(filter, view)?)),
-            Filter::Flag(flag) => Predicate::Has(*flag),
+            Filter::Flag(flag) => Predicate::Flag(*flag),
             Filter::Keyword(keyword) => {
-                let index = view.keywords().iter().position(|known| known == keyword);
+                let index = view.keywords().iter().position(|candidate| candidate == keyword);
                 index.map_or(Predicate::Nothing, Predicate::Keyword)
             }
             Filter::Recent => Predicate::Recent,
@@ -120,9 +120,9 @@ impl Criteria {
         })
     }
 
-    fn needing_row(&mut self, test: Predicate) -> Predicate {
+    fn needing_row(&mut self, predicate: Predicate) -> Predicate {
         self.needs_rows = true;
-        test
+        predicate
     }
 
     fn address(&mut self, field: AddressField, text: &str) -> Result<Predicate, LimitExceeded> {

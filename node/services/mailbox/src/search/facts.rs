@@ -13,7 +13,7 @@ use crate::AddressField;
 #[derive(Clone, Copy)]
 pub(super) struct MessageData<'a> {
     entry: ViewEntry<'a>,
-    recent: bool,
+    is_recent: bool,
     hot: Option<&'a HotRow>,
     /// The cold row, and the time zone in which the save date is compared.
     cold: Option<(&'a ColdRow, &'a ClusterZone)>,
@@ -30,10 +30,10 @@ pub(super) struct StringMatches {
 }
 
 impl<'a> MessageData<'a> {
-    pub(super) fn of_view(entry: ViewEntry<'a>, recent: bool) -> Self {
+    pub(super) fn from_view(entry: ViewEntry<'a>, recent: bool) -> Self {
         Self {
             entry,
-            recent,
+            is_recent: recent,
             hot: None,
             cold: None,
             structure: None,
@@ -62,19 +62,19 @@ impl<'a> MessageData<'a> {
     }
 
     /// Evaluates `predicate`. Returns `None` if the result is not known yet.
-    pub(super) fn evaluate(&self, test: &Predicate) -> Option<bool> {
-        match test {
+    pub(super) fn evaluate(&self, predicate: &Predicate) -> Option<bool> {
+        match predicate {
             Predicate::All => Some(true),
             Predicate::Nothing => Some(false),
-            Predicate::And(tests) => self.all(tests),
+            Predicate::And(tests) => self.evaluate_all(tests),
             Predicate::Or(one, other) => match (self.evaluate(one), self.evaluate(other)) {
                 (Some(true), _) | (_, Some(true)) => Some(true),
                 (Some(false), Some(false)) => Some(false),
                 _ => None,
             },
-            Predicate::Not(test) => self.evaluate(test).map(|holds| !holds),
-            Predicate::Has(flag) => Some(self.entry.flags.contains(*flag)),
-            Predicate::Recent => Some(self.recent),
+            Predicate::Not(predicate) => self.evaluate(predicate).map(|holds| !holds),
+            Predicate::Flag(flag) => Some(self.entry.flags.contains(*flag)),
+            Predicate::Recent => Some(self.is_recent),
             Predicate::Keyword(number) => Some(self.entry.keywords.contains(*number)),
             Predicate::Uid(numbers) => Some(numbers.contains(self.entry.uid.get())),
             Predicate::Received(days) => self
@@ -84,7 +84,7 @@ impl<'a> MessageData<'a> {
             Predicate::ModSeq(modseq) => self.hot.map(|hot| hot.modseq >= *modseq),
             Predicate::Saved(days) => self
                 .cold
-                .map(|(cold, zone)| days.contains(&CalendarDate::of(zone.date_of(cold.saved_ms)).epoch_days())),
+                .map(|(cold, zone)| days.contains(&CalendarDate::of(zone.internal_date(cold.saved_ms)).epoch_days())),
             Predicate::EmailId(id) => self.cold.map(|(cold, _)| cold.email.to_string() == *id),
             Predicate::ThreadId(id) => self.cold.map(|(cold, _)| cold.thread.to_string() == *id),
             Predicate::Larger(size) => self.hot.map(|hot| u64::from(hot.size) > *size),
@@ -95,26 +95,26 @@ impl<'a> MessageData<'a> {
             }),
             Predicate::Subject(text) => self.structure.map(|structure| in_subject(structure, text)),
             Predicate::Address(field, text, number) => in_addresses(self.structure?, *field, text)
-                .or_else(|| self.strings.map(|strings| found(&strings.fields, *number))),
-            Predicate::Field(number) => self.strings.map(|strings| found(&strings.fields, *number)),
-            Predicate::Text(number) => self.strings.map(|strings| found(&strings.texts, *number)),
+                .or_else(|| self.strings.map(|strings| is_match_at(&strings.fields, *number))),
+            Predicate::Field(number) => self.strings.map(|strings| is_match_at(&strings.fields, *number)),
+            Predicate::Text(number) => self.strings.map(|strings| is_match_at(&strings.texts, *number)),
         }
     }
 
-    fn all(&self, tests: &[Predicate]) -> Option<bool> {
-        let mut all = Some(true);
+    fn evaluate_all(&self, tests: &[Predicate]) -> Option<bool> {
+        let mut result = Some(true);
         for test in tests {
             match self.evaluate(test) {
                 Some(true) => {}
                 Some(false) => return Some(false),
-                None => all = None,
+                None => result = None,
             }
         }
-        all
+        result
     }
 }
 
-fn found(found: &[bool], number: usize) -> bool {
+fn is_match_at(found: &[bool], number: usize) -> bool {
     found.get(number).copied().unwrap_or(false)
 }
 
@@ -163,24 +163,25 @@ mod tests {
             flags: SystemFlags::SEEN,
             keywords: &KeywordBits::NONE,
         };
-        let facts = MessageData::of_view(entry, false);
+        let data = MessageData::from_view(entry, false);
         let (yes, no) = (
-            || Predicate::Has(SystemFlags::SEEN),
-            || Predicate::Has(SystemFlags::DELETED),
+            || Predicate::Flag(SystemFlags::SEEN),
+            || Predicate::Flag(SystemFlags::DELETED),
         );
-        let open = || Predicate::Text(0);
+        let unknown = || Predicate::Text(0);
         let or = |one, other| Predicate::Or(Box::new(one), Box::new(other));
-        assert_eq!(facts.evaluate(&Predicate::And(vec![open(), no()])), Some(false));
-        assert_eq!(facts.evaluate(&Predicate::And(vec![open(), yes()])), None);
-        assert_eq!(facts.evaluate(&or(open(), yes())), Some(true));
-        assert_eq!(facts.evaluate(&or(open(), no())), None);
-        assert_eq!(facts.evaluate(&Predicate::Not(Box::new(open()))), None);
+        assert_eq!(data.evaluate(&Predicate::And(vec![unknown(), no()])), Some(false));
+        assert_eq!(data.evaluate(&Predicate::And(vec![unknown(), yes()])), None);
+        assert_eq!(data.evaluate(&or(unknown(), yes())), Some(true));
+        assert_eq!(data.evaluate(&or(unknown(), no())), None);
+        assert_eq!(data.evaluate(&Predicate::Not(Box::new(unknown()))), None);
         let strings = StringMatches {
             texts: vec![true],
             fields: Vec::new(),
         };
         assert_eq!(
-            facts.with_strings(&strings).evaluate(&Predicate::Not(Box::new(open()))),
+            data.with_strings(&strings)
+                .evaluate(&Predicate::Not(Box::new(unknown()))),
             Some(false)
         );
     }

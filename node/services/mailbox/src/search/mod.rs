@@ -15,7 +15,7 @@ use tokio::task::yield_now;
 
 use self::criteria::Criteria;
 use self::facts::MessageData;
-use crate::limits::MESSAGES_PER_TURN;
+use crate::limits::MESSAGES_PER_YIELD;
 use crate::operation::Operation;
 use crate::rows::Pages;
 use crate::{Error, Filter, MailLayer, Observer, Progress};
@@ -65,13 +65,13 @@ struct Search<'a> {
 
 impl<'a> Search<'a> {
     /// The data that the view has about a message.
-    fn facts(&self, position: usize) -> Option<MessageData<'a>> {
+    fn view_data(&self, position: usize) -> Option<MessageData<'a>> {
         let entry = self.view.entries().get(position)?;
-        Some(MessageData::of_view(entry, self.view.is_recent(entry.uid)))
+        Some(MessageData::from_view(entry, self.view.is_recent(entry.uid)))
     }
 
-    fn decide(&mut self, position: usize, facts: &MessageData<'_>, undecided: &mut Vec<usize>) {
-        match self.criteria.evaluate(facts) {
+    fn decide(&mut self, position: usize, data: &MessageData<'_>, undecided: &mut Vec<usize>) {
+        match self.criteria.evaluate(data) {
             Some(true) => self.matches.push(position),
             Some(false) => {}
             None => undecided.push(position),
@@ -80,12 +80,12 @@ impl<'a> Search<'a> {
 
     async fn view_pass(&mut self, operation: &mut Operation<'_>) -> Result<Vec<usize>, Error> {
         let (count, mut undecided) = (self.view.entries().len(), Vec::new());
-        for start in (0..count).step_by(MESSAGES_PER_TURN) {
+        for start in (0..count).step_by(MESSAGES_PER_YIELD) {
             operation.check().await?;
-            let end = count.min(start + MESSAGES_PER_TURN);
+            let end = count.min(start + MESSAGES_PER_YIELD);
             for position in start..end {
-                let Some(facts) = self.facts(position) else { break };
-                self.decide(position, &facts, &mut undecided);
+                let Some(data) = self.view_data(position) else { break };
+                self.decide(position, &data, &mut undecided);
             }
             if end < count {
                 yield_now().await;
@@ -96,13 +96,13 @@ impl<'a> Search<'a> {
 
     async fn row_pass(&mut self, positions: &[usize], operation: &mut Operation<'_>) -> Result<Vec<usize>, Error> {
         let mut undecided = Vec::new();
-        for batch in positions.chunks(MESSAGES_PER_TURN) {
+        for batch in positions.chunks(MESSAGES_PER_YIELD) {
             operation.check().await?;
             let mut pages = Pages::new(self.view, batch);
             while !pages.is_done() {
                 for (position, summary) in pages.summaries(false).await? {
-                    if let (Some(summary), Some(facts)) = (summary, self.facts(position)) {
-                        self.decide(position, &facts.with_row(&summary.hot), &mut undecided);
+                    if let (Some(summary), Some(data)) = (summary, self.view_data(position)) {
+                        self.decide(position, &data.with_row(&summary.hot), &mut undecided);
                     }
                 }
             }
@@ -134,20 +134,20 @@ impl<'a> Search<'a> {
 
     /// Decides by the structure of a message if possible, else by its content.
     async fn is_match(&self, position: usize, details: &Details, operation: &mut Operation<'_>) -> Result<bool, Error> {
-        let Some(facts) = self.facts(position) else {
+        let Some(data) = self.view_data(position) else {
             return Ok(false);
         };
         let account = self.view.account();
         let row = account.structure(&details.summary).await?;
         let structure = StructureRow::decode(&row).map_err(StoreError::from)?.structure;
-        let facts = facts
+        let data = data
             .with_row(&details.summary.hot)
             .with_cold_row(&details.cold, &operation.layer.zone)
             .with_structure(&structure);
-        if let Some(is_match) = self.criteria.evaluate(&facts) {
+        if let Some(is_match) = self.criteria.evaluate(&data) {
             return Ok(is_match);
         }
         let strings = text::scan(&self.criteria, account, details, &structure, operation).await?;
-        Ok(self.criteria.evaluate(&facts.with_strings(&strings)).unwrap_or(false))
+        Ok(self.criteria.evaluate(&data.with_strings(&strings)).unwrap_or(false))
     }
 }

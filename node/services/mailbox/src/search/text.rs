@@ -7,7 +7,7 @@ use mailstore::query::Details;
 use super::criteria::Criteria;
 use super::facts::StringMatches;
 use crate::Error;
-use crate::limits::{SEARCH_BYTES_PER_TURN, SEARCH_FIELD_BYTES_MAX};
+use crate::limits::{SEARCH_BYTES_PER_YIELD, SEARCH_FIELD_BYTES_MAX};
 use crate::operation::Operation;
 
 /// Looks for the strings and fields of `criteria`. Reads no more of the message than it needs.
@@ -36,7 +36,7 @@ pub(super) async fn scan(
     let mut reader = account.read(details, range);
     while !(texts_done && fields_done) {
         let Some(octets) = reader.next().await? else { break };
-        for chunk in octets.chunks(SEARCH_BYTES_PER_TURN) {
+        for chunk in octets.chunks(SEARCH_BYTES_PER_YIELD) {
             texts_done = texts_done || texts.push(chunk);
             fields_done = fields_done || fields.push(chunk);
             tokio::task::yield_now().await;
@@ -50,12 +50,12 @@ pub(super) async fn scan(
 }
 
 fn in_fields(criteria: &Criteria, fields: &[Field]) -> Vec<bool> {
-    let wanted = criteria.fields.iter();
-    let found = wanted.map(|(name, text)| {
-        let mut named = fields
+    let criteria_fields = criteria.fields.iter();
+    let found = criteria_fields.map(|(name, text)| {
+        let mut matching_fields = fields
             .iter()
             .filter(|field| field.name.eq_ignore_ascii_case(name.as_bytes()));
-        named.any(|field| text.clone().push(&field.text()))
+        matching_fields.any(|field| text.clone().push(&field.text()))
     });
     found.collect()
 }

@@ -21,23 +21,23 @@ impl Excerpt for Threading {
 
     fn write(&self, message: &Message<'_>, out: &mut Vec<u8>) {
         let subject = Some(message.base_subject()).filter(|subject| !subject.is_empty() && *self != Self::Refs);
-        let written = message.envelope().and_then(|envelope| envelope.subject.as_deref());
-        let is_reply = *self == Self::References && written.is_some_and(is_reply_or_forward);
+        let raw_subject = message.envelope().and_then(|envelope| envelope.subject.as_deref());
+        let is_reply = *self == Self::References && raw_subject.is_some_and(is_reply_or_forward);
         let ids = message.structure.filter(|_| *self != Self::OrderedSubject);
         let ids = ids.map(|structure| &structure.thread);
-        let own = ids.and_then(|ids| ids.message_id.as_ref());
+        let message_id = ids.and_then(|ids| ids.message_id.as_ref());
         let references = ids.into_iter().flat_map(|ids| match &ids.references[..] {
             [] => ids.in_reply_to.get(..1).unwrap_or_default(),
             references => references,
         });
-        let mark = |bit, is_set| if is_set { bit } else { 0 };
-        out.extend(message.sent().to_le_bytes());
+        let flag = |bit, is_set| if is_set { bit } else { 0 };
+        out.extend(message.sent_seconds().to_le_bytes());
         out.extend(message.hot.date.utc_seconds.to_le_bytes());
-        out.push(mark(IS_REPLY, is_reply) | mark(HAS_SUBJECT, subject.is_some()) | mark(HAS_ID, own.is_some()));
+        out.push(flag(IS_REPLY, is_reply) | flag(HAS_SUBJECT, subject.is_some()) | flag(HAS_ID, message_id.is_some()));
         if let Some(subject) = subject {
             out.extend(ThreadKey::of_message_id(collation_key(subject).as_bytes()).0);
         }
-        for id in own.into_iter().chain(references) {
+        for id in message_id.into_iter().chain(references) {
             out.extend(ThreadKey::of_message_id(id).0);
         }
     }
@@ -45,20 +45,20 @@ impl Excerpt for Threading {
 
 /// Adds the message at `position` of the view, by its excerpt.
 pub(super) fn add(links: &mut Links, position: usize, excerpt: &[u8]) -> Result<(), Error> {
-    let short = || StoreError::Inconsistent("the excerpt of a message is too short".to_owned());
-    let (date, rest) = excerpt.split_first_chunk().ok_or_else(short)?;
-    let (received, rest) = rest.split_first_chunk().ok_or_else(short)?;
-    let (marks, rest) = rest.split_first().ok_or_else(short)?;
+    let too_short = || StoreError::Inconsistent("the excerpt of a message is too short".to_owned());
+    let (date, rest) = excerpt.split_first_chunk().ok_or_else(too_short)?;
+    let (received, rest) = rest.split_first_chunk().ok_or_else(too_short)?;
+    let (flags, rest) = rest.split_first().ok_or_else(too_short)?;
     let mut keys = rest.as_chunks().0.iter().copied().map(ThreadKey);
-    let mut key_if = |bit: u8| if marks & bit == 0 { None } else { keys.next() };
-    let (subject, own) = (key_if(HAS_SUBJECT), key_if(HAS_ID));
+    let mut key_if = |bit: u8| if flags & bit == 0 { None } else { keys.next() };
+    let (subject, message_id) = (key_if(HAS_SUBJECT), key_if(HAS_ID));
     let mail = Mail {
         date: i64::from_le_bytes(*date),
         received: i64::from_le_bytes(*received),
         position: u32::try_from(position).unwrap_or(u32::MAX),
         subject,
-        is_reply: marks & IS_REPLY != 0,
+        is_reply: flags & IS_REPLY != 0,
     };
-    links.add(mail, own, keys);
+    links.add(mail, message_id, keys);
     Ok(())
 }

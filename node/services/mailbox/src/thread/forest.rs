@@ -40,8 +40,8 @@ impl Forest {
                 children[*parent].push(node);
             }
         }
-        let tops = nodes.iter().enumerate().filter(|(_, (_, parent))| parent.is_none());
-        let roots = tops.filter_map(|(node, (mail, _))| match (mail, &children[node][..]) {
+        let parentless = nodes.iter().enumerate().filter(|(_, (_, parent))| parent.is_none());
+        let roots = parentless.filter_map(|(node, (mail, _))| match (mail, &children[node][..]) {
             (None, []) => None,
             (None, [only]) => Some(*only),
             _ => Some(node),
@@ -55,8 +55,8 @@ impl Forest {
 
     /// The message of a node, or else that of its first child.
     fn first_mail(&self, node: usize) -> Mail {
-        let of_child = || self.mails[*self.children[node].first()?];
-        self.mails[node].or_else(of_child).unwrap_or_default()
+        let first_child_mail = || self.mails[*self.children[node].first()?];
+        self.mails[node].or_else(first_child_mail).unwrap_or_default()
     }
 
     fn rank(&self, node: usize) -> (i64, u32) {
@@ -80,9 +80,9 @@ impl Forest {
 
     /// ORDEREDSUBJECT, for messages without links: the first message of a subject gets all others as its children.
     pub(super) fn group_under_first_message(&mut self) {
-        let mut firsts = HashMap::new();
+        let mut first_by_subject = HashMap::new();
         for node in std::mem::take(&mut self.roots) {
-            match *firsts.entry(self.first_mail(node).subject).or_insert(node) {
+            match *first_by_subject.entry(self.first_mail(node).subject).or_insert(node) {
                 first if first == node => self.roots.push(node),
                 first => self.children[first].push(node),
             }
@@ -93,24 +93,26 @@ impl Forest {
     pub(super) fn merge_by_subject(&mut self) {
         let subjects: Vec<_> = self.roots.iter().map(|root| self.first_mail(*root).subject).collect();
         // As the root of a merge, prefer a missing message, and choose a reply last.
-        let root_rank = |at: usize| self.mails[self.roots[at]].map(|mail| mail.is_reply);
+        let root_rank = |index: usize| self.mails[self.roots[index]].map(|mail| mail.is_reply);
         let mut merge_targets = HashMap::new();
-        for (at, subject) in subjects.iter().enumerate() {
+        for (index, subject) in subjects.iter().enumerate() {
             if let Some(subject) = subject {
-                let target = merge_targets.entry(*subject).or_insert(at);
-                if root_rank(at) < root_rank(*target) {
-                    *target = at;
+                let target = merge_targets.entry(*subject).or_insert(index);
+                if root_rank(index) < root_rank(*target) {
+                    *target = index;
                 }
             }
         }
         let mut remaining = Vec::new();
-        for (at, subject) in subjects.iter().enumerate() {
+        for (index, subject) in subjects.iter().enumerate() {
             match subject.map(|subject| merge_targets[&subject]) {
-                Some(target) if target != at => self.roots[target] = self.merge(self.roots[target], self.roots[at]),
-                _ => remaining.push(at),
+                Some(target) if target != index => {
+                    self.roots[target] = self.merge(self.roots[target], self.roots[index])
+                }
+                _ => remaining.push(index),
             }
         }
-        self.roots = remaining.into_iter().map(|at| self.roots[at]).collect();
+        self.roots = remaining.into_iter().map(|index| self.roots[index]).collect();
         self.sort();
     }
 
@@ -134,10 +136,10 @@ impl Forest {
     pub(super) fn sort_by_newest(&mut self) {
         let mut roots = std::mem::take(&mut self.roots);
         roots.sort_by_cached_key(|root| {
-            let (mut newest, mut left) = (i64::MIN, vec![*root]);
-            while let Some(node) = left.pop() {
+            let (mut newest, mut pending) = (i64::MIN, vec![*root]);
+            while let Some(node) = pending.pop() {
                 newest = newest.max(self.first_mail(node).received);
-                left.extend(&self.children[node]);
+                pending.extend(&self.children[node]);
             }
             (newest, self.first_mail(*root).position)
         });

@@ -15,7 +15,7 @@ pub(super) struct Links {
     nodes: Vec<Node>,
     by_id: HashMap<ThreadKey, usize>,
     /// The number of nodes without a message.
-    missing: usize,
+    missing_count: usize,
     /// The number of steps spent on loop detection.
     steps: usize,
 }
@@ -31,17 +31,17 @@ struct Node {
 impl Links {
     /// Adds the next message of the mailbox. `references` has the oldest first.
     pub(super) fn add(&mut self, mail: Mail, id: Option<ThreadKey>, references: impl IntoIterator<Item = ThreadKey>) {
-        let named = id.and_then(|id| self.by_id.get(&id).copied());
-        let own = match named {
+        let existing = id.and_then(|id| self.by_id.get(&id).copied());
+        let message_node = match existing {
             Some(node) if self.nodes[node].mail.is_none() => {
-                self.missing -= 1;
+                self.missing_count -= 1;
                 node
             }
             // The first message with an id keeps it.
             Some(_) => self.new_node(None),
             None => self.new_node(id),
         };
-        self.nodes[own].mail = Some(mail);
+        self.nodes[message_node].mail = Some(mail);
         let mut last = None;
         for id in references {
             let Some(node) = self.node_of(id) else { continue };
@@ -51,9 +51,9 @@ impl Links {
             last = Some(node);
         }
         // A message's own references override those of other messages.
-        self.nodes[own].parent = None;
+        self.nodes[message_node].parent = None;
         if let Some(parent) = last {
-            self.link(parent, own);
+            self.link(parent, message_node);
         }
     }
 
@@ -66,8 +66,8 @@ impl Links {
 
     fn node_of(&mut self, id: ThreadKey) -> Option<usize> {
         self.by_id.get(&id).copied().or_else(|| {
-            (self.missing < THREAD_MISSING_MAX).then(|| {
-                self.missing += 1;
+            (self.missing_count < THREAD_MISSING_MAX).then(|| {
+                self.missing_count += 1;
                 self.new_node(Some(id))
             })
         })
@@ -80,10 +80,13 @@ impl Links {
         }
     }
 
-    fn may_be_ancestor(&mut self, upper: usize, mut node: usize) -> bool {
-        while node != upper {
+    fn may_be_ancestor(&mut self, ancestor: usize, mut node: usize) -> bool {
+        while node != ancestor {
             // Most messages precede their replies, so the usual link takes no step, however deep its thread is.
-            let Some(parent) = self.nodes[node].parent.filter(|_| self.nodes[upper].has_had_children) else {
+            let Some(parent) = self.nodes[node]
+                .parent
+                .filter(|_| self.nodes[ancestor].has_had_children)
+            else {
                 return false;
             };
             if self.steps == THREAD_STEPS_MAX {
@@ -98,30 +101,30 @@ impl Links {
     /// Returns each node with the index of its parent. A missing message is a parent only at the top of a thread, and has no
     /// parent itself.
     pub(super) fn into_parents(mut self) -> Vec<(Option<Mail>, Option<usize>)> {
-        let all = 0..self.nodes.len();
+        let indexes = 0..self.nodes.len();
         let parent_of = |node: usize| {
             let Node { mail, parent, .. } = self.nodes[node];
             (mail, mail.and(parent).map(|parent| self.effective_parent(parent)))
         };
-        all.map(parent_of).collect()
+        indexes.map(parent_of).collect()
     }
 
     /// Returns `node`, or the ancestor that adopts its children if its message is missing.
     fn effective_parent(&mut self, node: usize) -> usize {
-        let mut shown = node;
+        let mut ancestor = node;
         while let Node {
             mail: None,
             parent: Some(parent),
             ..
-        } = self.nodes[shown]
+        } = self.nodes[ancestor]
         {
-            shown = parent;
+            ancestor = parent;
         }
         // Compress the path, so that the next walk takes one step.
-        let mut passed = node;
-        while passed != shown {
-            passed = self.nodes[passed].parent.replace(shown).unwrap_or(shown);
+        let mut current = node;
+        while current != ancestor {
+            current = self.nodes[current].parent.replace(ancestor).unwrap_or(ancestor);
         }
-        shown
+        ancestor
     }
 }

@@ -15,14 +15,14 @@ fn id(number: u32) -> ThreadKey {
 /// Each message is its id and its references.
 fn threads(messages: impl IntoIterator<Item = (u32, Vec<u32>)>, algorithm: Threading) -> Vec<ThreadToken> {
     let mut links = Links::default();
-    for (position, (own, references)) in (0..).zip(messages) {
+    for (position, (message_id, references)) in (0..).zip(messages) {
         let mail = Mail {
             position,
-            subject: own.is_multiple_of(2).then(|| id(own % 3)),
-            is_reply: own.is_multiple_of(5),
+            subject: message_id.is_multiple_of(2).then(|| id(message_id % 3)),
+            is_reply: message_id.is_multiple_of(5),
             ..Mail::default()
         };
-        links.add(mail, Some(id(own)), references.into_iter().map(id));
+        links.add(mail, Some(id(message_id)), references.into_iter().map(id));
     }
     arrange(links, algorithm)
 }
@@ -43,7 +43,7 @@ fn has_each_once(tokens: &[ThreadToken], positions: Range<u32>) -> bool {
 
 #[test]
 fn thread_of_100_000_replies_is_one_chain_in_either_order() {
-    let chain = || (0..100_000).map(|at| (at + 1, vec![at]));
+    let chain = || (0..100_000).map(|index| (index + 1, vec![index]));
     let forwards = threads(chain(), Threading::References);
     assert!(
         forwards[1..=100_000]
@@ -62,15 +62,15 @@ fn thread_of_100_000_replies_is_one_chain_in_either_order() {
 
 #[test]
 fn thread_branching_at_every_reply_does_not_overflow_the_stack() {
-    let comb = (0..100_000).map(|at| (at + 2, vec![at & !1]));
+    let comb = (0..100_000).map(|index| (index + 2, vec![index & !1]));
     assert!(has_each_once(&threads(comb, Threading::References), 0..100_000));
 }
 
 #[test]
 fn loop_detection_is_bounded_for_forged_references() {
     // Each of the later messages has a child already, so its link walks up the whole chain.
-    let chain = (0..10_000).map(|at| (at + 1, vec![at]));
-    let costly = (0..10_000).flat_map(|at| [(20_000 + at, vec![30_000 + at]), (30_000 + at, vec![10_000])]);
+    let chain = (0..10_000).map(|index| (index + 1, vec![index]));
+    let costly = (0..10_000).flat_map(|index| [(20_000 + index, vec![30_000 + index]), (30_000 + index, vec![10_000])]);
     let tokens = threads(chain.chain(costly), Threading::Refs);
     assert!(has_each_once(&tokens, 0..30_000));
     let unlinked = [

@@ -39,8 +39,11 @@ pub(super) fn read(dir: &Path) -> anyhow::Result<Option<Keys>> {
 
 /// Writes the key file. Blocks.
 pub(super) fn write(dir: &Path, keys: &Keys) -> anyhow::Result<()> {
-    let private = keys.private().map(|key| section("PRIVATE KEY", key.secret_der()));
-    let public = keys.chain().iter().map(|one| section("CERTIFICATE", one));
+    let private = keys.private_keys().map(|key| section("PRIVATE KEY", key.secret_der()));
+    let public = keys
+        .chain()
+        .iter()
+        .map(|certificate| section("CERTIFICATE", certificate));
     write_private(dir, FILE, &private.chain(public).collect::<String>())
 }
 

@@ -22,19 +22,19 @@ pub fn inherit(
     let name = SecretName::CertificateKeys;
     let content = Sealer::new(former, name, Vec::new()).recover(secret, authority);
     let content = content.context("the recovery key cannot decrypt the certificate and DKIM keys")?;
-    let (mut commands, mut to) = (Vec::new(), Recipients::new());
+    let (mut commands, mut recipients) = (Vec::new(), Recipients::new());
     for (certificate, key) in &new_cluster.nodes {
         let chain = vec![CertificateDer::from_pem_slice(certificate.as_bytes())?];
         let private = PrivateKeyDer::from_pem_slice(key.as_bytes())?;
-        let opener = DecryptionKey::of(&private)?;
-        let (node, key) = Keys::new(chain, private, None)?.directory_entry(&opener);
-        to.insert(node, key.encryption);
+        let decryption_key = DecryptionKey::derive(&private)?;
+        let (node, key) = Keys::new(chain, private, None)?.directory_entry(&decryption_key);
+        recipients.insert(node, key.encryption);
         let replaces = None;
         commands.push(SetNodeKey { node, replaces, key }.into());
     }
     let secret = Sealer::new(new_cluster.cluster, name, new_cluster.authority.clone()).seal(
         &content,
-        &to,
+        &recipients,
         1,
         secret.created_ms,
     )?;

@@ -38,13 +38,13 @@ impl Keys {
         key: PrivateKeyDer<'static>,
         former: Option<PrivateKeyDer<'static>>,
     ) -> anyhow::Result<Self> {
-        let renewals = Lineage::of(&chain)
+        let renewals = Lineage::from_chain(&chain)
             .context("the chain contains no node certificate")?
             .renewals();
         chain.truncate(renewals as usize + 1);
-        let shown = Arc::new(CertifiedKey::from_der(chain, key.clone_key(), &default_provider())?);
+        let certified_key = Arc::new(CertifiedKey::from_der(chain, key.clone_key(), &default_provider())?);
         Ok(Self {
-            certified: shown,
+            certified: certified_key,
             key,
             former,
         })
@@ -56,27 +56,27 @@ impl Keys {
     }
 
     pub(crate) fn lineage(&self) -> Lineage<'_> {
-        Lineage::of(self.chain()).expect("the chain was validated when these keys were created")
+        Lineage::from_chain(self.chain()).expect("the chain was validated when these keys were created")
     }
 
     /// The current private key, and then the former one.
-    pub fn private(&self) -> impl Iterator<Item = &PrivateKeyDer<'static>> {
+    pub fn private_keys(&self) -> impl Iterator<Item = &PrivateKeyDer<'static>> {
         [&self.key].into_iter().chain(&self.former)
     }
 
     /// The decryption keys that are derived from the private keys, in the same order.
-    pub(crate) fn openers(&self) -> anyhow::Result<Vec<DecryptionKey>> {
-        self.private().map(DecryptionKey::of).collect()
+    pub(crate) fn decryption_keys(&self) -> anyhow::Result<Vec<DecryptionKey>> {
+        self.private_keys().map(DecryptionKey::derive).collect()
     }
 
     /// Returns this node's id and the directory entry for its current key.
-    pub(crate) fn directory_entry(&self, opener: &DecryptionKey) -> (NodeId, NodeKey) {
+    pub(crate) fn directory_entry(&self, decryption_key: &DecryptionKey) -> (NodeId, NodeKey) {
         let entry = self.lineage().entry();
         let key = NodeKey {
             admission: entry.admission,
             renewals: entry.renewals,
             fingerprint: entry.fingerprint,
-            encryption: opener.public,
+            encryption: decryption_key.public,
         };
         (entry.node, key)
     }
@@ -159,8 +159,8 @@ impl OwnKey {
         self.warning.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    pub(crate) fn set_warning(&self, trouble: Option<String>) {
-        *self.warning.write().unwrap_or_else(PoisonError::into_inner) = trouble;
+    pub(crate) fn set_warning(&self, warning: Option<String>) {
+        *self.warning.write().unwrap_or_else(PoisonError::into_inner) = warning;
     }
 }
 

@@ -12,7 +12,7 @@ use cluster_directory::{Envelope, Keyring, SealedSecret};
 use mail_model::NodeId;
 
 use super::seal::Recipients;
-use crate::limits::{KEY_RENEWED_AFTER, SECRET_LOST_AFTER, SECRET_SEAL_TIMEOUT};
+use crate::limits::{KEY_RENEWAL_INTERVAL, SECRET_LOSS_TIMEOUT, SECRET_SEAL_TIMEOUT};
 use crate::machines::key_entry;
 
 /// The next step for the key of a node.
@@ -36,18 +36,22 @@ pub(crate) enum KeyStep {
 /// renewal. `inventory_entry` is the node's entry in the inventory, which is newer than the directory's entry if the directory
 /// was recovered from an old replica. `keyrings` has one keyring per secret, the most recently read first.
 pub(crate) fn key_step(
-    own: &Lineage<'_>,
+    lineage: &Lineage<'_>,
     former: Option<[u8; 32]>,
-    (keyrings, known): (&[&Keyring], Option<&KeyEntry>),
+    (keyrings, inventory_entry): (&[&Keyring], Option<&KeyEntry>),
     now_s: u64,
 ) -> KeyStep {
-    let present = own.entry();
-    let registered = keyrings.first().and_then(|keyring| keyring.keys.get(&present.node));
-    let registered = registered.map(|key| key_entry(present.node, key));
-    if registered.iter().chain(known).any(|entry| !own.is_accepted(entry)) {
+    let current = lineage.entry();
+    let registered = keyrings.first().and_then(|keyring| keyring.keys.get(&current.node));
+    let registered = registered.map(|key| key_entry(current.node, key));
+    if registered
+        .iter()
+        .chain(inventory_entry)
+        .any(|entry| !lineage.is_accepted(entry))
+    {
         return KeyStep::Outdated;
     }
-    if registered != Some(present) {
+    if registered != Some(current) {
         return KeyStep::Register;
     }
     let secrets = keyrings.iter().flat_map(|keyring| &keyring.secret);
@@ -56,35 +60,47 @@ pub(crate) fn key_step(
         Some(former) if envelopes.any(|envelope| envelope.key == former) => KeyStep::Wait,
         Some(_) => KeyStep::DeleteFormer,
         // A creation time in the future comes from a wrong clock, and must not postpone the renewal until that time.
-        None if now_s.abs_diff(own.key_created_s()) < KEY_RENEWED_AFTER.as_secs() => KeyStep::Wait,
-        None if present.renewals >= KEY_RENEWALS_MAX => KeyStep::Exhausted,
+        None if now_s.abs_diff(lineage.key_created_s()) < KEY_RENEWAL_INTERVAL.as_secs() => KeyStep::Wait,
+        None if current.renewals >= KEY_RENEWALS_MAX => KeyStep::Exhausted,
         None => KeyStep::Renew,
     }
 }
 
 /// Returns the nodes that receive secrets. A recovered directory may list a node or key that the inventory knows to be gone.
 pub(crate) fn recipients(keyring: &Keyring, inventory: &Inventory) -> Recipients {
-    let present = keyring.keys.iter().filter(|(node, key)| {
-        let is_outranked = |known: &KeyEntry| known.rank() > key_entry(**node, key).rank();
+    let current = keyring.keys.iter().filter(|(node, key)| {
+        let is_outranked = |inventory_entry: &KeyEntry| inventory_entry.rank() > key_entry(**node, key).rank();
         !inventory.has_removed(**node) && !inventory.key(**node).is_some_and(is_outranked)
     });
-    present.map(|(node, key)| (*node, key.encryption)).collect()
+    current.map(|(node, key)| (*node, key.encryption)).collect()
 }
 
 /// Picks the node that maintains a secret: the reachable node that is most likely to be able to open it.
-pub(crate) fn sealer(secret: Option<&SealedSecret>, to: &Recipients, dead: &BTreeSet<NodeId>) -> Option<NodeId> {
+pub(crate) fn choose_sealer(
+    secret: Option<&SealedSecret>,
+    recipients: &Recipients,
+    dead: &BTreeSet<NodeId>,
+) -> Option<NodeId> {
     let rank = |node: &NodeId| {
         let mut envelopes = secret.iter().flat_map(|secret| &secret.envelopes);
-        let own = envelopes.find(|envelope| envelope.node == *node);
-        (own.is_none_or(|own| own.key != to[node]), own.is_none(), *node)
+        let node_envelope = envelopes.find(|envelope| envelope.node == *node);
+        (
+            node_envelope.is_none_or(|node_envelope| node_envelope.key != recipients[node]),
+            node_envelope.is_none(),
+            *node,
+        )
     };
-    to.keys().copied().filter(|node| !dead.contains(node)).min_by_key(rank)
+    recipients
+        .keys()
+        .copied()
+        .filter(|node| !dead.contains(node))
+        .min_by_key(rank)
 }
 
 /// The inputs to a node's decision about a secret.
 #[derive(Clone, Copy)]
 pub(crate) struct SecretContext<'a> {
-    pub(crate) own: NodeId,
+    pub(crate) node_id: NodeId,
     pub(crate) can_open: bool,
     /// Whether anything is lost when a node replaces the secret without having opened it.
     pub(crate) is_irreplaceable: bool,
@@ -110,19 +126,19 @@ pub(crate) enum SecretStep {
 
 /// Decides the next step. An irreplaceable secret is replaced only when no other node can open it, however long that node is
 /// down.
-pub(crate) fn secret_step(keyring: &Keyring, to: &Recipients, context: SecretContext<'_>) -> SecretStep {
+pub(crate) fn secret_step(keyring: &Keyring, recipients: &Recipients, context: SecretContext<'_>) -> SecretStep {
     let SecretContext {
-        own,
+        node_id: own,
         dead,
         unsealed_for: waited,
         ..
     } = context;
-    let is_sealer = sealer(keyring.secret.as_ref(), to, dead) == Some(own);
-    let lacking = keyring
+    let is_sealer = choose_sealer(keyring.secret.as_ref(), recipients, dead) == Some(own);
+    let unopened_secret = keyring
         .secret
         .as_ref()
         .filter(|_| context.is_irreplaceable && !context.can_open);
-    let Some(secret) = lacking else {
+    let Some(secret) = unopened_secret else {
         // The sealer may answer its peers and yet be unable to change the directory.
         let takes_over = context.can_open && waited >= SECRET_SEAL_TIMEOUT;
         return if is_sealer || takes_over {
@@ -136,8 +152,11 @@ pub(crate) fn secret_step(keyring: &Keyring, to: &Recipients, context: SecretCon
         // A renewal keeps the former key, but a new admission has no former key. A running node that can open the secret would
         // have taken over by now.
         let has_renewed = keyring.keys.get(&node).is_some_and(|key| key.renewals > 0);
-        let may_have_former = has_renewed && (dead.contains(&node) || context.stable_for < SECRET_LOST_AFTER);
-        node != own && to.get(&node).is_some_and(|key| *key == envelope.key || may_have_former)
+        let may_have_former = has_renewed && (dead.contains(&node) || context.stable_for < SECRET_LOSS_TIMEOUT);
+        node != own
+            && recipients
+                .get(&node)
+                .is_some_and(|key| *key == envelope.key || may_have_former)
     };
     let holders = Vec::from_iter(secret.envelopes.iter().filter(may_open).map(|envelope| envelope.node));
     match (holders.is_empty(), is_sealer) {
@@ -158,11 +177,11 @@ pub(crate) enum SealStatus {
     Leaked,
 }
 
-pub(crate) fn seal_status(secret: &SealedSecret, to: &Recipients) -> SealStatus {
+pub(crate) fn seal_status(secret: &SealedSecret, recipients: &Recipients) -> SealStatus {
     let sealed = secret.envelopes.iter().map(|envelope| (&envelope.node, &envelope.key));
-    if sealed.clone().any(|(node, _)| !to.contains_key(node)) {
+    if sealed.clone().any(|(node, _)| !recipients.contains_key(node)) {
         SealStatus::Leaked
-    } else if sealed.eq(to) {
+    } else if sealed.eq(recipients) {
         SealStatus::Complete
     } else {
         SealStatus::Incomplete

@@ -28,7 +28,7 @@ pub(crate) struct DecryptionKey {
 }
 
 impl DecryptionKey {
-    pub(crate) fn of(key: &PrivateKeyDer<'_>) -> anyhow::Result<Self> {
+    pub(crate) fn derive(key: &PrivateKeyDer<'_>) -> anyhow::Result<Self> {
         let private = blake3::derive_key(CONTEXT, key.secret_der());
         let public = PrivateKey::from_private_key(&X25519, &private)?.compute_public_key()?;
         Ok(Self {
@@ -63,13 +63,13 @@ impl Sealer {
     pub(crate) fn seal(
         &self,
         content: &[u8],
-        to: &Recipients,
+        recipients: &Recipients,
         version: u64,
-        made_ms: u64,
+        created_ms: u64,
     ) -> anyhow::Result<SealedSecret> {
         let seal = |suite: &dyn Hpke, key: &[u8]| {
-            let (head, text) = suite.seal(&self.info, &[], content, &HpkePublicKey(key.to_vec()))?;
-            anyhow::Ok([head.0, text].concat())
+            let (encapsulated, ciphertext) = suite.seal(&self.info, &[], content, &HpkePublicKey(key.to_vec()))?;
+            anyhow::Ok([encapsulated.0, ciphertext].concat())
         };
         let envelope = |(&node, &key): (&NodeId, &[u8; 32])| {
             let sealed = seal(DH_KEM_X25519_HKDF_SHA256_AES_256, &key)?;
@@ -81,8 +81,8 @@ impl Sealer {
             .map(|key| seal(DH_KEM_P256_HKDF_SHA256_AES_256, key));
         Ok(SealedSecret {
             version,
-            created_ms: made_ms,
-            envelopes: to.iter().map(envelope).collect::<Result<_, _>>()?,
+            created_ms,
+            envelopes: recipients.iter().map(envelope).collect::<Result<_, _>>()?,
             for_recovery: for_recovery.transpose().context("seal to the CA")?.unwrap_or_default(),
         })
     }
@@ -92,19 +92,31 @@ impl Sealer {
         let private = PrivateKey::from_private_key_der(&ECDH_P256, authority).ok()?;
         let point = private.compute_public_key().ok()?;
         let scalar: EcPrivateKeyBin<'_> = private.as_be_bytes().ok()?;
-        let (head, text) = secret.for_recovery.split_at_checked(point.as_ref().len())?;
-        let (head, private) = (EncapsulatedSecret(head.to_vec()), scalar.as_ref().to_vec().into());
-        let opened = DH_KEM_P256_HKDF_SHA256_AES_256.open(&head, &self.info, &[], text, &private);
+        let (encapsulated, ciphertext) = secret.for_recovery.split_at_checked(point.as_ref().len())?;
+        let (encapsulated, private) = (
+            EncapsulatedSecret(encapsulated.to_vec()),
+            scalar.as_ref().to_vec().into(),
+        );
+        let opened = DH_KEM_P256_HKDF_SHA256_AES_256.open(&encapsulated, &self.info, &[], ciphertext, &private);
         opened.ok()
     }
 
     /// Decrypts the secret. Returns `None` if none of these keys opens it.
-    pub(crate) fn open(&self, secret: &SealedSecret, openers: &[DecryptionKey]) -> Option<Vec<u8>> {
-        openers.iter().find_map(|opener| {
-            let envelope = secret.envelopes.iter().find(|envelope| envelope.key == opener.public)?;
-            let (head, text) = envelope.sealed.split_at_checked(opener.public.len())?;
-            let head = EncapsulatedSecret(head.to_vec());
-            let opened = DH_KEM_X25519_HKDF_SHA256_AES_256.open(&head, &self.info, &[], text, &opener.private);
+    pub(crate) fn open(&self, secret: &SealedSecret, decryption_keys: &[DecryptionKey]) -> Option<Vec<u8>> {
+        decryption_keys.iter().find_map(|decryption_key| {
+            let envelope = secret
+                .envelopes
+                .iter()
+                .find(|envelope| envelope.key == decryption_key.public)?;
+            let (encapsulated, ciphertext) = envelope.sealed.split_at_checked(decryption_key.public.len())?;
+            let encapsulated = EncapsulatedSecret(encapsulated.to_vec());
+            let opened = DH_KEM_X25519_HKDF_SHA256_AES_256.open(
+                &encapsulated,
+                &self.info,
+                &[],
+                ciphertext,
+                &decryption_key.private,
+            );
             opened.ok()
         })
     }

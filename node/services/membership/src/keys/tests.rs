@@ -29,16 +29,16 @@ use tokio_rustls::{TlsAcceptor, TlsConnector};
 
 use super::own::Keys;
 use super::plan::{
-    KeyStep, SealStatus, SecretContext, SecretStep, key_step, recipients, seal_status, sealer, secret_step,
+    KeyStep, SealStatus, SecretContext, SecretStep, choose_sealer, key_step, recipients, seal_status, secret_step,
 };
 use super::seal::{Recipients, Sealer};
 use super::tickets::next_secret;
 use super::{OwnKey, Tickets, WrappingKeys, file};
 use crate::key_rotation::Stability;
-use crate::limits::{KEY_RENEWED_AFTER, SECRET_LOST_AFTER, SECRET_SEAL_TIMEOUT, TICKET_KEY_RENEWED_AFTER};
+use crate::limits::{KEY_RENEWAL_INTERVAL, SECRET_LOSS_TIMEOUT, SECRET_SEAL_TIMEOUT, TICKET_KEY_RENEWAL_INTERVAL};
 
-const MONTH_S: u64 = KEY_RENEWED_AFTER.as_secs();
-const PERIOD_MS: u64 = TICKET_KEY_RENEWED_AFTER.as_secs() * 1_000;
+const MONTH_S: u64 = KEY_RENEWAL_INTERVAL.as_secs();
+const PERIOD_MS: u64 = TICKET_KEY_RENEWAL_INTERVAL.as_secs() * 1_000;
 const CLUSTER: ClusterId = ClusterId([9; 16]);
 
 fn id(node: u8) -> NodeId {
@@ -73,8 +73,8 @@ impl Ca {
         ] {
             fs::write(dir.path().join(name), text).unwrap();
         }
-        let own = OwnKey::load("n1", dir.path()).unwrap();
-        Member(dir, own)
+        let own_key = OwnKey::load("n1", dir.path()).unwrap();
+        Member(dir, own_key)
     }
 
     fn seal(&self, cluster: ClusterId) -> Sealer {
@@ -100,8 +100,8 @@ impl Member {
         for file in fs::read_dir(self.0.path()).unwrap().map(Result::unwrap) {
             fs::copy(file.path(), dir.path().join(file.file_name())).unwrap();
         }
-        let own = OwnKey::load("n1", dir.path()).unwrap();
-        Self(dir, own)
+        let own_key = OwnKey::load("n1", dir.path()).unwrap();
+        Self(dir, own_key)
     }
 
     fn entry(&self) -> KeyEntry {
@@ -114,7 +114,7 @@ impl Member {
             admission: entry.admission,
             renewals: entry.renewals,
             fingerprint: entry.fingerprint,
-            encryption: self.1.keys().openers().unwrap()[0].public,
+            encryption: self.1.keys().decryption_keys().unwrap()[0].public,
         };
         (entry.node, key)
     }
@@ -126,44 +126,45 @@ impl Member {
 
     /// Whether this member accepts `other` as its node, given these known keys. The result must not depend on which side
     /// connects.
-    async fn accepts(&self, other: &Self, knows: &[KeyEntry]) -> bool {
-        let calling = self.handshake_succeeds(other, knows, true).await;
-        assert_eq!(self.handshake_succeeds(other, knows, false).await, calling);
+    async fn accepts(&self, other: &Self, known_keys: &[KeyEntry]) -> bool {
+        let calling = self.handshake_succeeds(other, known_keys, true).await;
+        assert_eq!(self.handshake_succeeds(other, known_keys, false).await, calling);
         calling
     }
 
-    async fn handshake_succeeds(&self, other: &Self, knows: &[KeyEntry], calls: bool) -> bool {
-        let (own, others) = (self.credentials(), other.credentials());
-        let known: &KnownKeys = own.known_keys();
-        known.set(knows);
-        let (mut caller, mut called) = ((self, &own), (other, &others));
-        if !calls {
+    async fn handshake_succeeds(&self, other: &Self, known_entries: &[KeyEntry], is_caller: bool) -> bool {
+        let (own_credentials, other_credentials) = (self.credentials(), other.credentials());
+        let known: &KnownKeys = own_credentials.known_keys();
+        known.set(known_entries);
+        let (mut caller, mut called) = ((self, &own_credentials), (other, &other_credentials));
+        if !is_caller {
             std::mem::swap(&mut caller, &mut called);
         }
         let mut client = tls::node_client_config(caller.1).unwrap();
         let mut server = tls::node_server_config(called.1).unwrap();
         client.client_auth_cert_resolver = caller.0.1.clone();
         server.cert_resolver = called.0.1.clone();
-        let (near, far) = tokio::io::duplex(1 << 18);
-        let connect = TlsConnector::from(Arc::new(client)).connect(tls::server_name(called.0.entry().node), near);
-        let (Ok(client), Ok(server)) = tokio::join!(connect, TlsAcceptor::from(Arc::new(server)).accept(far)) else {
+        let (client_end, server_end) = tokio::io::duplex(1 << 18);
+        let connect = TlsConnector::from(Arc::new(client)).connect(tls::server_name(called.0.entry().node), client_end);
+        let (Ok(client), Ok(server)) = tokio::join!(connect, TlsAcceptor::from(Arc::new(server)).accept(server_end))
+        else {
             return false;
         };
-        let shown = match calls {
+        let presented_chain = match is_caller {
             true => client.get_ref().1.peer_certificates(),
             false => server.get_ref().1.peer_certificates(),
         };
-        known.accepts(shown.unwrap())
+        known.accepts(presented_chain.unwrap())
     }
 
-    fn step(&self, keyring: &Keyring, known: Option<KeyEntry>, now_s: u64) -> KeyStep {
+    fn step(&self, keyring: &Keyring, inventory_entry: Option<KeyEntry>, now_s: u64) -> KeyStep {
         let keys = self.1.keys();
-        let former = keys.openers().unwrap().get(1).map(|former| former.public);
-        key_step(&keys.lineage(), former, (&[keyring], known.as_ref()), now_s)
+        let former = keys.decryption_keys().unwrap().get(1).map(|former| former.public);
+        key_step(&keys.lineage(), former, (&[keyring], inventory_entry.as_ref()), now_s)
     }
 
     fn open(&self, seal: &Sealer, secret: &SealedSecret) -> Option<Vec<u8>> {
-        seal.open(secret, &self.1.keys().openers().unwrap())
+        seal.open(secret, &self.1.keys().decryption_keys().unwrap())
     }
 }
 
@@ -172,7 +173,7 @@ fn keyring(members: &[&Member]) -> Keyring {
     Keyring { keys, secret: None }
 }
 
-fn to(members: &[&Member]) -> Recipients {
+fn recipients_of(members: &[&Member]) -> Recipients {
     let rows = members.iter().map(|member| member.row());
     rows.map(|(node, key)| (node, key.encryption)).collect()
 }
@@ -183,8 +184,8 @@ async fn peer_that_missed_all_renewals_accepts_the_current_key() {
     let (peer, node) = (ca.admit(1, 1), ca.admit(2, 1));
     let first = node.entry();
     node.renew(KEY_RENEWALS_MAX);
-    for knows in [&[][..], &[first], &[node.entry()]] {
-        assert!(peer.accepts(&node, knows).await);
+    for known_keys in [&[][..], &[first], &[node.entry()]] {
+        assert!(peer.accepts(&node, known_keys).await);
     }
     assert_eq!(node.copy().1.keys().chain(), node.1.keys().chain());
     node.1.replace(node.1.keys().without_former()).unwrap();
@@ -201,7 +202,7 @@ impl Handler for Echo {
 
 #[tokio::test]
 async fn handshake_succeeds_with_the_longest_lineage() {
-    const LONG: Duration = Duration::from_secs(40);
+    const LONG_TIMEOUT: Duration = Duration::from_secs(40);
     let (ca, peers) = (Ca::new(), PeerTable::new());
     let [caller, called] = [1, 2].map(|node| {
         let member = ca.admit(node, 1);
@@ -214,9 +215,9 @@ async fn handshake_succeeds_with_the_longest_lineage() {
             client: tls::node_client_config(&member.credentials()).unwrap(),
             reset_key: [node; 32],
             timeouts: QuicTimeouts {
-                dial: LONG,
-                handshake: LONG,
-                idle: LONG,
+                dial: LONG_TIMEOUT,
+                handshake: LONG_TIMEOUT,
+                idle: LONG_TIMEOUT,
             },
         };
         config.server.cert_resolver = member.1.clone();
@@ -224,7 +225,10 @@ async fn handshake_succeeds_with_the_longest_lineage() {
         QuicTransport::bind(config, Arc::new(Echo)).unwrap()
     });
     peers.set(id(2), vec![called.local_addr()]);
-    assert_eq!(caller.call(id(2), Class::Vote, "a".into(), LONG).await, Ok("a".into()));
+    assert_eq!(
+        caller.call(id(2), Class::Vote, "a".into(), LONG_TIMEOUT).await,
+        Ok("a".into())
+    );
 }
 
 #[tokio::test]
@@ -253,7 +257,7 @@ async fn new_admission_is_accepted_and_revokes_keys_of_the_old_one() {
 async fn node_cannot_renew_the_key_of_another_node() {
     let ca = Ca::new();
     let (peer, victim, thief) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(3, 1));
-    let signer = KeyPair::try_from(thief.1.keys().private().next().unwrap()).unwrap();
+    let signer = KeyPair::try_from(thief.1.keys().private_keys().next().unwrap()).unwrap();
     let params = CertificateParams::new([tls::node_name(id(2))]).unwrap();
     let key = KeyPair::generate().unwrap();
     let forged = params.signed_by(&key, &Issuer::from_params(&params, signer)).unwrap();
@@ -301,13 +305,13 @@ fn renewal_resumes_from_any_step() {
     let (node, seal) = (ca.admit(1, 1), ca.seal(CLUSTER));
     // Each step is computed by a node that has just restarted.
     let step = |keyring: &Keyring, now_s| node.copy().step(keyring, None, now_s);
-    let made_s = node.1.keys().lineage().key_created_s();
-    assert_eq!(step(&Keyring::default(), made_s + MONTH_S), KeyStep::Register);
+    let created_s = node.1.keys().lineage().key_created_s();
+    assert_eq!(step(&Keyring::default(), created_s + MONTH_S), KeyStep::Register);
     let mut ring = keyring(&[&node]);
-    ring.secret = Some(seal.seal(b"secret", &to(&[&node]), 1, 0).unwrap());
-    assert_eq!(step(&ring, made_s + MONTH_S - 1), KeyStep::Wait);
-    assert_eq!(step(&ring, made_s + MONTH_S), KeyStep::Renew);
-    assert_eq!(step(&ring, made_s - MONTH_S), KeyStep::Renew, "its clock was ahead");
+    ring.secret = Some(seal.seal(b"secret", &recipients_of(&[&node]), 1, 0).unwrap());
+    assert_eq!(step(&ring, created_s + MONTH_S - 1), KeyStep::Wait);
+    assert_eq!(step(&ring, created_s + MONTH_S), KeyStep::Renew);
+    assert_eq!(step(&ring, created_s - MONTH_S), KeyStep::Renew, "its clock was ahead");
     node.renew(1);
     assert_eq!(step(&ring, 9 * MONTH_S), KeyStep::Register);
     ring.keys = keyring(&[&node]).keys;
@@ -316,7 +320,9 @@ fn renewal_resumes_from_any_step() {
         node.copy().open(&seal, ring.secret.as_ref().unwrap()).unwrap(),
         b"secret"
     );
-    let old = ring.secret.replace(seal.seal(b"secret", &to(&[&node]), 2, 0).unwrap());
+    let old = ring
+        .secret
+        .replace(seal.seal(b"secret", &recipients_of(&[&node]), 2, 0).unwrap());
     assert_eq!(step(&ring, MONTH_S), KeyStep::DeleteFormer);
     node.1.replace(node.1.keys().without_former()).unwrap();
     assert_eq!(node.copy().open(&seal, &old.unwrap()), None);
@@ -344,23 +350,23 @@ fn recovered_directory_gets_current_key_and_stale_keys_get_no_secret() {
         }],
         keys: vec![node.entry()],
     };
-    assert_eq!(recipients(&recovered, &inventory), to(&[&other]));
+    assert_eq!(recipients(&recovered, &inventory), recipients_of(&[&other]));
 }
 
 #[test]
 fn secret_opens_only_for_its_recipients_and_ca_key_in_its_cluster() {
     let ca = Ca::new();
     let (node, stranger, seal) = (ca.admit(1, 1), ca.admit(2, 1), ca.seal(CLUSTER));
-    let secret = seal.seal(b"secret", &to(&[&node]), 1, 0).unwrap();
+    let secret = seal.seal(b"secret", &recipients_of(&[&node]), 1, 0).unwrap();
     assert_eq!(node.open(&seal, &secret).unwrap(), b"secret");
     assert_eq!(stranger.open(&seal, &secret), None);
     assert_eq!(node.open(&ca.seal(ClusterId([8; 16])), &secret), None);
 
     let key = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_ASN1_SIGNING, ca.0.key().serialized_der()).unwrap();
     let key = key.private_key().as_be_bytes().unwrap().as_ref().to_vec();
-    let (head, text) = secret.for_recovery.split_at(65);
-    let head = EncapsulatedSecret(head.to_vec());
-    let opened = DH_KEM_P256_HKDF_SHA256_AES_256.open(&head, &seal.info, &[], text, &key.into());
+    let (encapsulated, ciphertext) = secret.for_recovery.split_at(65);
+    let encapsulated = EncapsulatedSecret(encapsulated.to_vec());
+    let opened = DH_KEM_P256_HKDF_SHA256_AES_256.open(&encapsulated, &seal.info, &[], ciphertext, &key.into());
     assert_eq!(opened.unwrap(), b"secret");
 }
 
@@ -368,16 +374,28 @@ fn secret_opens_only_for_its_recipients_and_ca_key_in_its_cluster() {
 fn holder_reseals_the_secret_and_replaces_it_after_a_node_removal() {
     let ca = Ca::new();
     let (new, a, b) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(3, 1));
-    let secret = ca.seal(CLUSTER).seal(b"secret", &to(&[&a, &b]), 1, 0).unwrap();
-    assert_eq!(seal_status(&secret, &to(&[&a, &b])), SealStatus::Complete);
-    assert_eq!(seal_status(&secret, &to(&[&new, &a, &b])), SealStatus::Incomplete);
-    assert_eq!(seal_status(&secret, &to(&[&new, &a])), SealStatus::Leaked);
-    a.renew(1);
-    assert_eq!(seal_status(&secret, &to(&[&a, &b])), SealStatus::Incomplete);
-    let all = to(&[&new, &a, &b]);
-    let without = |dead: &[u8]| sealer(Some(&secret), &all, &BTreeSet::from_iter(dead.iter().copied().map(id)));
+    let secret = ca
+        .seal(CLUSTER)
+        .seal(b"secret", &recipients_of(&[&a, &b]), 1, 0)
+        .unwrap();
+    assert_eq!(seal_status(&secret, &recipients_of(&[&a, &b])), SealStatus::Complete);
     assert_eq!(
-        [without(&[]), without(&[3]), without(&[2, 3])],
+        seal_status(&secret, &recipients_of(&[&new, &a, &b])),
+        SealStatus::Incomplete
+    );
+    assert_eq!(seal_status(&secret, &recipients_of(&[&new, &a])), SealStatus::Leaked);
+    a.renew(1);
+    assert_eq!(seal_status(&secret, &recipients_of(&[&a, &b])), SealStatus::Incomplete);
+    let all_recipients = recipients_of(&[&new, &a, &b]);
+    let sealer_without = |dead: &[u8]| {
+        choose_sealer(
+            Some(&secret),
+            &all_recipients,
+            &BTreeSet::from_iter(dead.iter().copied().map(id)),
+        )
+    };
+    assert_eq!(
+        [sealer_without(&[]), sealer_without(&[3]), sealer_without(&[2, 3])],
         [3, 2, 1].map(|n| Some(id(n)))
     );
 }
@@ -388,15 +406,15 @@ fn secret_steps(ca: &Ca, secret: &SealedSecret, members: &[&Member], dead: &[u8]
     ring.secret = Some(secret.clone());
     let running = members.iter().filter(|member| !dead.contains(&member.entry().node));
     let step = |member: &&Member| {
-        let outlook = SecretContext {
-            own: member.entry().node,
+        let context = SecretContext {
+            node_id: member.entry().node,
             can_open: member.open(&ca.seal(CLUSTER), secret).is_some(),
             is_irreplaceable: true,
             dead: &dead,
             unsealed_for: waited,
             stable_for: waited,
         };
-        secret_step(&ring, &to(members), outlook)
+        secret_step(&ring, &recipients_of(members), context)
     };
     running.map(step).collect()
 }
@@ -406,7 +424,10 @@ fn a_restored_node_waits_for_the_last_node_that_can_open_the_secret() {
     use SecretStep::{Await, Idle, Maintain, Replace};
     let ca = Ca::new();
     let (lost, holder) = (ca.admit(1, 1), ca.admit(2, 1));
-    let secret = ca.seal(CLUSTER).seal(b"secret", &to(&[&lost, &holder]), 1, 0).unwrap();
+    let secret = ca
+        .seal(CLUSTER)
+        .seal(b"secret", &recipients_of(&[&lost, &holder]), 1, 0)
+        .unwrap();
     let restored = ca.admit(1, 2);
     let steps = |other: &Member, dead: &[u8], waited| secret_steps(&ca, &secret, &[&restored, other], dead, waited);
     let waits = || Await(vec![id(2)]);
@@ -421,28 +442,31 @@ fn a_restored_node_waits_for_the_last_node_that_can_open_the_secret() {
     assert_eq!(steps(&holder, &[], SECRET_SEAL_TIMEOUT), [waits(), Maintain]);
     // Simulates a directory that has reverted to a secret sealed to keys that no node has any more.
     holder.renew(1);
-    assert_eq!(steps(&holder, &[], SECRET_LOST_AFTER), [Replace, Idle]);
+    assert_eq!(steps(&holder, &[], SECRET_LOSS_TIMEOUT), [Replace, Idle]);
 }
 
 #[test]
 fn resealing_timeout_restarts_when_a_node_returns_or_renews_its_key() {
     let ca = Ca::new();
     let (lost, holder, restored) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(1, 2));
-    let secret = ca.seal(CLUSTER).seal(b"secret", &to(&[&lost, &holder]), 1, 0).unwrap();
+    let secret = ca
+        .seal(CLUSTER)
+        .seal(b"secret", &recipients_of(&[&lost, &holder]), 1, 0)
+        .unwrap();
     let (mut stability, start) = (Stability::default(), tokio::time::Instant::now());
     let mut step_after = |periods: u32, dead: &[NodeId]| {
         let (members, dead) = ([&restored, &holder], BTreeSet::from_iter(dead.iter().copied()));
-        let (mut ring, waited) = (keyring(&members), SECRET_LOST_AFTER * periods);
+        let (mut ring, waited) = (keyring(&members), SECRET_LOSS_TIMEOUT * periods);
         ring.secret = Some(secret.clone());
-        let outlook = SecretContext {
-            own: id(1),
+        let context = SecretContext {
+            node_id: id(1),
             can_open: false,
             is_irreplaceable: true,
             dead: &dead,
             unsealed_for: waited,
-            stable_for: stability.update(&dead, vec![to(&members)], start + waited),
+            stable_for: stability.update(&dead, vec![recipients_of(&members)], start + waited),
         };
-        secret_step(&ring, &to(&members), outlook)
+        secret_step(&ring, &recipients_of(&members), context)
     };
     let waits = SecretStep::Await(vec![id(2)]);
     assert_eq!(step_after(0, &[]), waits);
@@ -458,7 +482,10 @@ fn another_node_seals_the_secret_if_the_first_one_does_not() {
     use SecretStep::{Await, Idle, Maintain};
     let ca = Ca::new();
     let (first, second, new) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(3, 1));
-    let secret = ca.seal(CLUSTER).seal(b"secret", &to(&[&first, &second]), 1, 0).unwrap();
+    let secret = ca
+        .seal(CLUSTER)
+        .seal(b"secret", &recipients_of(&[&first, &second]), 1, 0)
+        .unwrap();
     let steps = |waited| secret_steps(&ca, &secret, &[&first, &second, &new], &[], waited);
     assert_eq!(steps(Duration::ZERO), [Maintain, Idle, Await(vec![id(1), id(2)])]);
     assert_eq!(steps(SECRET_SEAL_TIMEOUT)[..2], [Maintain, Maintain]);
@@ -468,7 +495,7 @@ fn another_node_seals_the_secret_if_the_first_one_does_not() {
 fn ca_key_cannot_decrypt_ticket_keys() {
     let ca = Ca::new();
     let (node, seal) = (ca.admit(1, 1), ca.seal_of(CLUSTER, SecretName::TicketKeys));
-    let secret = seal.seal(b"secret", &to(&[&node]), 1, 0).unwrap();
+    let secret = seal.seal(b"secret", &recipients_of(&[&node]), 1, 0).unwrap();
     assert_eq!(node.open(&seal, &secret).unwrap(), b"secret");
     assert!(secret.for_recovery.is_empty());
 }
@@ -477,14 +504,17 @@ fn ca_key_cannot_decrypt_ticket_keys() {
 fn former_key_is_retained_until_every_secret_is_resealed() {
     let ca = Ca::new();
     let (node, seal) = (ca.admit(1, 1), ca.seal(CLUSTER));
-    let secret = Some(seal.seal(b"secret", &to(&[&node]), 1, 0).unwrap());
+    let secret = Some(seal.seal(b"secret", &recipients_of(&[&node]), 1, 0).unwrap());
     node.renew(1);
-    let (done, keys) = (keyring(&[&node]), node.1.keys());
-    let behind = Keyring { secret, ..done.clone() };
-    let former = Some(keys.openers().unwrap()[1].public);
+    let (resealed, keys) = (keyring(&[&node]), node.1.keys());
+    let not_resealed = Keyring {
+        secret,
+        ..resealed.clone()
+    };
+    let former = Some(keys.decryption_keys().unwrap()[1].public);
     let step = |keyrings: &[&Keyring]| key_step(&keys.lineage(), former, (keyrings, None), MONTH_S);
-    assert_eq!(step(&[&done, &behind]), KeyStep::Wait);
-    assert_eq!(step(&[&done, &done]), KeyStep::DeleteFormer);
+    assert_eq!(step(&[&resealed, &not_resealed]), KeyStep::Wait);
+    assert_eq!(step(&[&resealed, &resealed]), KeyStep::DeleteFormer);
 }
 
 #[test]
@@ -498,16 +528,16 @@ fn after_removal_old_keys_unwrap_and_removed_node_cannot_unwrap_new_ones() {
     assert!((0..new.len()).all(|len| after.unwrap_key(&new[..len]).is_none()));
 }
 
-fn tickets((secret, made_ms): &(Vec<u8>, u64)) -> Arc<Tickets> {
+fn tickets((secret, created_ms): &(Vec<u8>, u64)) -> Arc<Tickets> {
     let tickets = Tickets::new(Ticketer::new().unwrap());
-    tickets.set(secret, *made_ms);
+    tickets.set(secret, *created_ms);
     tickets
 }
 
 #[test]
 fn ticket_survives_one_rotation_but_not_a_node_refusal() {
     let now = now_ms();
-    let next = |fit, old: &(Vec<u8>, u64), age_ms| next_secret(Some((fit, &old.0, now - age_ms)), now).unwrap();
+    let next = |status, old: &(Vec<u8>, u64), age_ms| next_secret(Some((status, &old.0, now - age_ms)), now).unwrap();
     let first = next_secret(None, now).unwrap().unwrap();
     let ticket = tickets(&first).encrypt(b"session").unwrap();
     let opens = |secret: &(Vec<u8>, u64)| {
@@ -534,10 +564,10 @@ fn ticket_survives_one_rotation_but_not_a_node_refusal() {
 
 #[test]
 fn stale_ticket_secret_falls_back_to_the_local_key() {
-    let then = now_ms() - 2 * PERIOD_MS;
-    let old = next_secret(None, then).unwrap().unwrap();
-    let (here, there) = (tickets(&old), tickets(&old));
-    let ticket = here.encrypt(b"session").unwrap();
-    assert!(here.decrypt(&ticket).is_some() && there.decrypt(&ticket).is_none());
-    assert!(Duration::from_secs(here.lifetime().into()) >= TICKET_KEY_RENEWED_AFTER);
+    let created_ms = now_ms() - 2 * PERIOD_MS;
+    let old = next_secret(None, created_ms).unwrap().unwrap();
+    let (local_tickets, remote_tickets) = (tickets(&old), tickets(&old));
+    let ticket = local_tickets.encrypt(b"session").unwrap();
+    assert!(local_tickets.decrypt(&ticket).is_some() && remote_tickets.decrypt(&ticket).is_none());
+    assert!(Duration::from_secs(local_tickets.lifetime().into()) >= TICKET_KEY_RENEWAL_INTERVAL);
 }

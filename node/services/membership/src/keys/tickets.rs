@@ -15,13 +15,13 @@ use node_base::clock::now_ms;
 use rustls::server::ProducesTickets;
 
 use super::plan::SealStatus;
-use crate::limits::TICKET_KEY_RENEWED_AFTER;
+use crate::limits::TICKET_KEY_RENEWAL_INTERVAL;
 
 const KEY_LEN: usize = 32;
 
 /// The number of whole rotation periods between `created_ms` and now. A wrong clock may have put `created_ms` in the future.
-fn periods(made_ms: u64, now_ms: u64) -> u64 {
-    made_ms.abs_diff(now_ms) / 1_000 / TICKET_KEY_RENEWED_AFTER.as_secs()
+fn periods_since(created_ms: u64, now_ms: u64) -> u64 {
+    created_ms.abs_diff(now_ms) / 1_000 / TICKET_KEY_RENEWAL_INTERVAL.as_secs()
 }
 
 /// Returns the next content of the secret and its creation time, if the secret has to change. `old` is the secret that this node
@@ -32,10 +32,12 @@ pub(crate) fn next_secret(
     old: Option<(SealStatus, &[u8], u64)>,
     now_ms: u64,
 ) -> anyhow::Result<Option<(Vec<u8>, u64)>> {
-    let retained = match old.map(|(fit, content, made_ms)| (fit, periods(made_ms, now_ms), content, made_ms)) {
+    let retained = match old
+        .map(|(status, content, created_ms)| (status, periods_since(created_ms, now_ms), content, created_ms))
+    {
         None | Some((SealStatus::Leaked, ..) | (_, 2.., ..)) => &[][..],
         Some((_, 1, content, _)) => content.get(..KEY_LEN).unwrap_or_default(),
-        Some((SealStatus::Incomplete, 0, content, made_ms)) => return Ok(Some((content.to_vec(), made_ms))),
+        Some((SealStatus::Incomplete, 0, content, created_ms)) => return Ok(Some((content.to_vec(), created_ms))),
         Some((SealStatus::Complete, 0, ..)) => return Ok(None),
     };
     let mut key = [0; KEY_LEN];
@@ -58,16 +60,18 @@ impl Tickets {
     }
 
     /// Replaces the shared secret. An empty secret is allowed.
-    pub fn set(&self, secret: &[u8], made_ms: u64) {
+    pub fn set(&self, secret: &[u8], created_ms: u64) {
         let keys = secret.chunks(KEY_LEN);
         let keys = keys.filter_map(|key| RandomizedNonceKey::new(&AES_256_GCM, key).ok());
-        *self.shared.write().unwrap_or_else(PoisonError::into_inner) = (keys.collect(), made_ms);
+        *self.shared.write().unwrap_or_else(PoisonError::into_inner) = (keys.collect(), created_ms);
     }
 
     /// Applies `operation` to each shared key, and returns the first success.
-    fn with_shared(&self, work: impl Fn(&RandomizedNonceKey) -> Option<Vec<u8>>) -> Option<Vec<u8>> {
-        let (keys, made_ms) = &*self.shared.read().unwrap_or_else(PoisonError::into_inner);
-        keys.iter().filter(|_| periods(*made_ms, now_ms()) < 2).find_map(work)
+    fn with_shared(&self, operation: impl Fn(&RandomizedNonceKey) -> Option<Vec<u8>>) -> Option<Vec<u8>> {
+        let (keys, created_ms) = &*self.shared.read().unwrap_or_else(PoisonError::into_inner);
+        keys.iter()
+            .filter(|_| periods_since(*created_ms, now_ms()) < 2)
+            .find_map(operation)
     }
 }
 

@@ -15,7 +15,7 @@ use mail_model::ClusterId;
 use super::OwnKey;
 use super::plan::SealStatus;
 use super::seal::Sealer;
-use crate::limits::WRAPPERS_KEPT;
+use crate::limits::WRAPPING_KEYS_MAX;
 
 const KEY_LEN: usize = 32;
 const KEY_ID_LEN: usize = 8;
@@ -31,13 +31,13 @@ pub(crate) fn next_secret(
     let former = match old {
         None => &[][..],
         Some((SealStatus::Leaked, content, _)) => content,
-        Some((SealStatus::Incomplete, content, made_ms)) => return Ok(Some((content.to_vec(), made_ms))),
+        Some((SealStatus::Incomplete, content, created_ms)) => return Ok(Some((content.to_vec(), created_ms))),
         Some((SealStatus::Complete, ..)) => return Ok(None),
     };
     let mut content = vec![0; KEY_LEN];
     aws_lc_rs::rand::fill(&mut content)?;
     content.extend(former);
-    content.truncate(WRAPPERS_KEPT * KEY_LEN);
+    content.truncate(WRAPPING_KEYS_MAX * KEY_LEN);
     Ok(Some((content, now_ms)))
 }
 
@@ -47,35 +47,38 @@ pub struct WrappingKeys(Vec<u8>);
 
 impl WrappingKeys {
     /// Decrypts the wrapping keys. Returns `None` if the secret is not sealed to this node yet.
-    pub fn open(secret: &SealedSecret, cluster: ClusterId, own: &OwnKey) -> Option<Self> {
+    pub fn open(secret: &SealedSecret, cluster: ClusterId, node_key: &OwnKey) -> Option<Self> {
         // Only sealing needs the key of the CA.
-        let seal = Sealer::new(cluster, SecretName::CertificateKeys, Vec::new());
-        seal.open(secret, &own.keys().openers().ok()?).map(Self)
+        let sealer = Sealer::new(cluster, SecretName::CertificateKeys, Vec::new());
+        sealer.open(secret, &node_key.keys().decryption_keys().ok()?).map(Self)
     }
 
     /// Encrypts a private key.
     pub fn wrap(&self, private: &[u8]) -> anyhow::Result<Vec<u8>> {
-        let wrapper = self.0.get(..KEY_LEN).context("the secret contains no wrapping key")?;
+        let wrapping_key = self.0.get(..KEY_LEN).context("the secret contains no wrapping key")?;
         let mut text = private.to_vec();
-        let cipher = RandomizedNonceKey::new(&AES_256_GCM, wrapper)?;
+        let cipher = RandomizedNonceKey::new(&AES_256_GCM, wrapping_key)?;
         let nonce = cipher.seal_in_place_append_tag(Aad::empty(), &mut text)?;
-        Ok([key_id(wrapper).as_slice(), nonce.as_ref(), &text].concat())
+        Ok([key_id(wrapping_key).as_slice(), nonce.as_ref(), &text].concat())
     }
 
     /// Decrypts a private key. Returns `None` if none of these keys wrapped it.
     pub fn unwrap_key(&self, wrapped: &[u8]) -> Option<Vec<u8>> {
-        let (marked, rest) = wrapped.split_first_chunk::<KEY_ID_LEN>()?;
+        let (wrapping_key_id, rest) = wrapped.split_first_chunk::<KEY_ID_LEN>()?;
         let (nonce, text) = rest.split_first_chunk::<NONCE_LEN>()?;
-        let wrapper = self.0.chunks(KEY_LEN).find(|wrapper| key_id(wrapper) == *marked)?;
-        let (cipher, mut text) = (RandomizedNonceKey::new(&AES_256_GCM, wrapper).ok()?, text.to_vec());
+        let wrapping_key = self
+            .0
+            .chunks(KEY_LEN)
+            .find(|wrapping_key| key_id(wrapping_key) == *wrapping_key_id)?;
+        let (cipher, mut text) = (RandomizedNonceKey::new(&AES_256_GCM, wrapping_key).ok()?, text.to_vec());
         let private = cipher.open_in_place(Nonce::from(nonce), Aad::empty(), &mut text);
         Some(private.ok()?.to_vec())
     }
 
     /// Whether the current wrapping key has wrapped this key. Any other private key is lost, or known to a node that was removed.
     pub fn is_wrapped_by_current(&self, wrapped: &[u8]) -> bool {
-        let wrapper = self.0.get(..KEY_LEN);
-        wrapper.is_some_and(|wrapper| wrapped.starts_with(&key_id(wrapper)))
+        let wrapping_key = self.0.get(..KEY_LEN);
+        wrapping_key.is_some_and(|wrapping_key| wrapped.starts_with(&key_id(wrapping_key)))
     }
 }
 
@@ -97,7 +100,7 @@ impl WrappingKeys {
     }
 }
 
-fn key_id(wrapper: &[u8]) -> [u8; KEY_ID_LEN] {
-    let hash = blake3::derive_key(CONTEXT, wrapper);
-    std::array::from_fn(|at| hash[at])
+fn key_id(wrapping_key: &[u8]) -> [u8; KEY_ID_LEN] {
+    let hash = blake3::derive_key(CONTEXT, wrapping_key);
+    std::array::from_fn(|index| hash[index])
 }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use cluster_config::{NodeEntry, Peer};
 use futures::future::join_all;
 use node_base::worker::Worker;
@@ -9,7 +10,7 @@ use tokio::net::lookup_host;
 use tokio::time::timeout;
 
 use super::Machines;
-use crate::limits::PEERS_EVERY;
+use crate::limits::PEER_RESOLVE_INTERVAL;
 
 /// The worker that resolves the addresses of the other nodes.
 pub struct PeerAddresses {
@@ -19,6 +20,7 @@ pub struct PeerAddresses {
     pub configured: Vec<Peer>,
 }
 
+#[async_trait]
 impl Worker for PeerAddresses {
     const NAME: &'static str = "peer-addresses";
 
@@ -26,7 +28,7 @@ impl Worker for PeerAddresses {
         let mut inventory = self.machines.inventory.subscribe();
         loop {
             self.resolve_all().await;
-            let _ = timeout(PEERS_EVERY, inventory.changed()).await;
+            let _ = timeout(PEER_RESOLVE_INTERVAL, inventory.changed()).await;
         }
     }
 }
@@ -45,7 +47,7 @@ impl PeerAddresses {
         hosts.extend(
             node.reach
                 .as_ref()
-                .and_then(|at| Some((at.host.as_str(), at.node_port?))),
+                .and_then(|endpoint| Some((endpoint.host.as_str(), endpoint.node_port?))),
         );
         hosts.dedup();
         if self
@@ -53,22 +55,22 @@ impl PeerAddresses {
             .bootstrap_inventory
             .nodes
             .iter()
-            .all(|founder| founder.id != node.id)
+            .all(|initial_node| initial_node.id != node.id)
         {
             // The cluster file may refer to an earlier machine with this name, so try the directory's address first.
             hosts.reverse();
         }
-        let mut found = Vec::new();
+        let mut resolved = Vec::new();
         for (host, port) in hosts {
             match lookup_host((host, port)).await {
-                Ok(addresses) => found.extend(addresses),
+                Ok(addresses) => resolved.extend(addresses),
                 Err(error) => {
                     tracing::warn!(node = %node.name, host, %error, "failed to resolve the address of a node")
                 }
             }
         }
-        if !found.is_empty() {
-            self.machines.peers.set(node.id, found);
+        if !resolved.is_empty() {
+            self.machines.peers.set(node.id, resolved);
         }
     }
 }

@@ -8,6 +8,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use cluster_config::{ClusterConfig, INVENTORY_FILE, Inventory};
 use mail_model::ShelfId;
 use node_base::worker::Worker;
@@ -15,7 +16,7 @@ use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::timeout;
 
 use super::Machines;
-use crate::limits::INVENTORY_EVERY;
+use crate::limits::INVENTORY_RETRY_INTERVAL;
 use crate::shelves::{ShelfSpec, Shelves};
 
 /// The worker that applies inventory changes to this node.
@@ -29,7 +30,7 @@ pub struct InventoryFollower {
 }
 
 /// For each shelf: the inventory revision and shelf epoch of the last inventory copy, and the task that writes that copy.
-type Copies = BTreeMap<ShelfId, (((u64, u64), u64), JoinHandle<()>)>;
+type InventoryCopies = BTreeMap<ShelfId, (((u64, u64), u64), JoinHandle<()>)>;
 
 /// Why a pass opened no shelf.
 #[derive(Debug, thiserror::Error)]
@@ -46,29 +47,29 @@ pub async fn read_file(file: &Path) -> anyhow::Result<ClusterConfig> {
     Ok(spawn_blocking(move || ClusterConfig::load(&file)).await??)
 }
 
+#[async_trait]
 impl Worker for InventoryFollower {
     const NAME: &'static str = "inventory";
 
     async fn work(&self) {
         let mut updates = self.machines.inventory.subscribe();
-        let (mut warned, mut copies, mut is_due) = (Vec::new(), Copies::new(), true);
+        let (mut logged_warnings, mut copies, mut is_due) = (Vec::new(), InventoryCopies::new(), true);
         loop {
             if is_due {
                 let inventory = self.machines.current();
-                let followed = self.apply_inventory().await;
-                let problem = self.status_problem(&inventory, followed.as_ref().err());
-                let is_done = followed.is_ok() && problem.is_none();
-                let warnings = followed.unwrap_or_else(|obstacle| {
-                    vec![format!("this node failed to update its nodes and shelves: {obstacle}")]
-                });
+                let apply_result = self.apply_inventory().await;
+                let problem = self.status_problem(&inventory, apply_result.as_ref().err());
+                let is_done = apply_result.is_ok() && problem.is_none();
+                let warnings = apply_result
+                    .unwrap_or_else(|error| vec![format!("this node failed to update its nodes and shelves: {error}")]);
                 self.machines.problem.send_replace(problem);
-                for line in warnings.iter().filter(|line| !warned.contains(*line)) {
+                for line in warnings.iter().filter(|line| !logged_warnings.contains(*line)) {
                     tracing::warn!("{line}");
                 }
-                (is_due, warned) = (!is_done, warnings);
+                (is_due, logged_warnings) = (!is_done, warnings);
             }
             self.copy_to_shelves(&mut copies);
-            is_due |= timeout(INVENTORY_EVERY, updates.changed()).await.is_ok();
+            is_due |= timeout(INVENTORY_RETRY_INTERVAL, updates.changed()).await.is_ok();
         }
     }
 }
@@ -81,14 +82,14 @@ impl InventoryFollower {
             shelves,
             file,
         } = self;
-        if let Some(wanted) = self.own_shelves(&machines.current()) {
-            shelves.set_wanted(&wanted).await;
+        if let Some(shelf_ids) = self.own_shelves(&machines.current()) {
+            shelves.set_expected(&shelf_ids).await;
         }
         let inventory = machines.save().await.map_err(ApplyError::Unsaved)?;
         let config = read_file(file).await.map_err(ApplyError::File)?;
         if let Some((entry, node)) = machines
             .own_entry(&inventory)
-            .zip(config.node(machines.own.name.as_str()))
+            .zip(config.node(machines.node_config.name.as_str()))
         {
             for dir in &node.shelves {
                 if let Some(shelf) = entry.shelf(dir.name.as_str()) {
@@ -107,16 +108,16 @@ impl InventoryFollower {
     }
 
     /// Returns the problem that `holdfast status` shows after a pass over `inventory`. An unopened shelf has no status row.
-    fn status_problem(&self, inventory: &Inventory, obstacle: Option<&ApplyError>) -> Option<String> {
+    fn status_problem(&self, inventory: &Inventory, apply_error: Option<&ApplyError>) -> Option<String> {
         let listed = &self.machines.own_entry(inventory)?.shelves;
         let unused = listed
             .iter()
             .filter(|shelf| self.shelves.iter().all(|handle| handle.id != shelf.id));
         let unused = Vec::from_iter(unused.map(|shelf| format!("shelf {}", shelf.name))).join(" and ");
-        match (unused.is_empty(), obstacle) {
+        match (unused.is_empty(), apply_error) {
             (true, Some(unsaved @ ApplyError::Unsaved(_))) => Some(unsaved.to_string()),
             (true, _) => None,
-            (false, Some(obstacle)) => Some(format!("it does not use {unused}, because {obstacle}")),
+            (false, Some(apply_error)) => Some(format!("it does not use {unused}, because {apply_error}")),
             (false, None) => Some(format!(
                 "it does not use {unused}, which {} on its machine lacks: add it there, or use holdfast shelf remove",
                 self.file.display()
@@ -136,14 +137,14 @@ impl InventoryFollower {
     }
 
     /// Copies the inventory to each shelf, for `holdfast node restore`. Does not wait, because a disk may hang.
-    fn copy_to_shelves(&self, copies: &mut Copies) {
+    fn copy_to_shelves(&self, copies: &mut InventoryCopies) {
         let inventory = self.machines.current();
         for handle in self.shelves.iter().filter(|_| inventory.needs_file()) {
             let Some(opened) = handle.in_use() else { continue };
-            let (id, wanted, inventory) = (handle.id, (inventory.revision, opened.label().epoch), inventory.clone());
+            let (id, version, inventory) = (handle.id, (inventory.revision, opened.label().epoch), inventory.clone());
             if copies
                 .get(&id)
-                .is_some_and(|(last, writer)| *last == wanted || !writer.is_finished())
+                .is_some_and(|(last, writer)| *last == version || !writer.is_finished())
             {
                 continue;
             }
@@ -153,7 +154,7 @@ impl InventoryFollower {
                     tracing::warn!(%error, "failed to write the inventory to a shelf");
                 }
             });
-            copies.insert(id, (wanted, writer));
+            copies.insert(id, (version, writer));
         }
     }
 }

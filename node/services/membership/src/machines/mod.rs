@@ -36,7 +36,7 @@ pub use self::rows::{added_shelf, address, key_entry};
 pub struct Machines {
     id: NodeId,
     /// This node's table in the cluster file, as it was at startup.
-    own: NodeConfig,
+    node_config: NodeConfig,
     max_known_level: Level,
     bootstrap_inventory: Inventory,
     inventory: watch::Sender<Arc<Inventory>>,
@@ -73,23 +73,23 @@ fn check_keys(inventory: &Inventory, keys: &KnownKeys, peers: &PeerTable) {
 
 /// Puts this node and its shelves back into `next` if they are missing, because the directory may have been recovered from an old
 /// replica. Each entry is inserted before any other entry with its name, so that a lookup by name still finds it.
-fn restore_own_entry(next: &mut Inventory, own: &NodeEntry, removed: &[RemovedShelf]) {
-    if next.has_removed(own.id) {
+fn restore_own_entry(next: &mut Inventory, own_entry: &NodeEntry, removed: &[RemovedShelf]) {
+    if next.has_removed(own_entry.id) {
         return;
     }
-    let Some(entry) = next.nodes.iter_mut().find(|node| node.id == own.id) else {
-        let at = next.nodes.iter().take_while(|node| node.name != own.name).count();
-        return next.nodes.insert(at, own.clone());
+    let Some(entry) = next.nodes.iter_mut().find(|node| node.id == own_entry.id) else {
+        let index = next.nodes.iter().take_while(|node| node.name != own_entry.name).count();
+        return next.nodes.insert(index, own_entry.clone());
     };
-    for shelf in &own.shelves {
+    for shelf in &own_entry.shelves {
         let is_listed = entry.shelves.iter().any(|other| other.id == shelf.id);
         if !is_listed && removed.iter().all(|other| other.id != shelf.id) {
-            let at = entry
+            let index = entry
                 .shelves
                 .iter()
                 .take_while(|other| other.name != shelf.name)
                 .count();
-            entry.shelves.insert(at, shelf.clone());
+            entry.shelves.insert(index, shelf.clone());
         }
     }
 }
@@ -98,8 +98,8 @@ impl Machines {
     /// Starts from the inventory in the state directory.
     pub fn new(
         id: NodeId,
-        own: NodeConfig,
-        knows: Level,
+        node_config: NodeConfig,
+        max_known_level: Level,
         plan: &BootstrapPlan,
         saved: Inventory,
         keys: KnownKeys,
@@ -110,9 +110,9 @@ impl Machines {
         check_keys(&saved, &keys, &peers);
         Self {
             id,
-            own,
-            max_known_level: knows,
-            bootstrap_inventory: Inventory::of(plan),
+            node_config,
+            max_known_level,
+            bootstrap_inventory: Inventory::from_plan(plan),
             inventory: watch::Sender::new(saved.clone()),
             saved: Arc::new(Mutex::new(saved)),
             level: watch::Sender::default(),
@@ -136,7 +136,7 @@ impl Machines {
     /// Waits until a level is in force in the system group. Cancel safe.
     pub async fn wait_for_level(&self, level: Level) {
         // The wait cannot fail, because `self` holds the sender.
-        let _ = self.level.subscribe().wait_for(|now| *now >= level).await;
+        let _ = self.level.subscribe().wait_for(|current| *current >= level).await;
     }
 
     /// Whether a level is in force in the system group.
@@ -156,19 +156,19 @@ impl Machines {
     /// Merges the directory's topology into the inventory, unless it is stale.
     pub fn merge_topology(&self, topology: &Topology) {
         let from_directory = rows::inventory(topology, &self.bootstrap_inventory);
-        self.inventory.send_if_modified(|known| {
-            let mut next = known.merged(&from_directory);
-            if let Some(own) = self.own_entry(known) {
-                restore_own_entry(&mut next, own, &topology.removed_shelves);
+        self.inventory.send_if_modified(|inventory| {
+            let mut next = inventory.merged(&from_directory);
+            if let Some(entry) = self.own_entry(inventory) {
+                restore_own_entry(&mut next, entry, &topology.removed_shelves);
             }
             self.names.update(&next, &topology.removed_shelves);
-            let has_changed = next != **known;
+            let has_changed = next != **inventory;
             if has_changed {
                 next.removed.iter().for_each(|former| self.peers.bar(former.id));
-                if next.keys != known.keys {
+                if next.keys != inventory.keys {
                     check_keys(&next, &self.keys, &self.peers);
                 }
-                *known = Arc::new(next);
+                *inventory = Arc::new(next);
             }
             has_changed
         });
@@ -178,16 +178,16 @@ impl Machines {
     /// Makes the newest inventory durable, and returns it. Cancel safe.
     pub async fn save(&self) -> io::Result<Arc<Inventory>> {
         let mut saved = self.saved.clone().lock_owned().await;
-        let (now, dir) = (self.current(), self.own.state_dir.clone());
-        if !now.needs_file() || Arc::ptr_eq(&saved, &now) {
-            return Ok(now);
+        let (inventory, dir) = (self.current(), self.node_config.state_dir.clone());
+        if !inventory.needs_file() || Arc::ptr_eq(&saved, &inventory) {
+            return Ok(inventory);
         }
         let write = move || {
-            let written = shelf::write_file(&dir, INVENTORY_FILE, now.to_toml()?.as_bytes());
+            let written = shelf::write_file(&dir, INVENTORY_FILE, inventory.to_toml()?.as_bytes());
             written
                 .map_err(|error| io::Error::other(format!("write {}: {error}", dir.join(INVENTORY_FILE).display())))?;
-            *saved = now.clone();
-            Ok(now)
+            *saved = inventory.clone();
+            Ok(inventory)
         };
         spawn_blocking(write).await?
     }
@@ -198,7 +198,7 @@ impl Machines {
         let mut inventory = self.inventory.subscribe();
         tokio::select! {
             // A peer's refusal is not saved, so the next start asks the peers again.
-            (peer, why) = self.wait_until_barred(is_silent) => return Some((self.names.node(peer), why)),
+            (peer, refusal) = self.wait_until_barred(is_silent) => return Some((self.names.node(peer), refusal)),
             _ = inventory.wait_for(|inventory| inventory.has_removed(self.id)) => {}
         }
         // If saving fails, the peers report the removal at the next start.
@@ -210,22 +210,22 @@ impl Machines {
     async fn wait_until_barred(&self, is_silent: impl Fn(NodeId) -> bool) -> (NodeId, Refusal) {
         let mut warned = BTreeSet::new();
         loop {
-            let (peer, why) = self.peers.wait_for_refusal().await;
+            let (peer, refusal) = self.peers.wait_for_refusal().await;
             let is_alone = self
                 .current()
                 .nodes
                 .iter()
                 .all(|node| [self.id, peer].contains(&node.id) || is_silent(node.id));
             if is_alone {
-                return (peer, why);
+                return (peer, refusal);
             }
             if warned.insert(peer) {
                 let peer = self.names.node(peer);
-                let what = match why {
+                let reason = match refusal {
                     Refusal::Removed => "this node is removed",
                     Refusal::FormerKey => "the key of this node is no longer valid",
                 };
-                tracing::warn!(%peer, "a peer reports that {what}; this node keeps running while another peer answers");
+                tracing::warn!(%peer, "a peer reports that {reason}; this node keeps running while another peer answers");
             }
         }
     }
@@ -238,7 +238,7 @@ impl Machines {
             dir: dir.path.clone(),
             cluster: self.bootstrap_inventory.cluster,
             node: self.id,
-            state_dir: self.own.state_dir.clone(),
+            state_dir: self.node_config.state_dir.clone(),
             siblings: siblings.map(|other| other.path.clone()).collect(),
             epoch: 0,
             max_level: self.max_known_level,
@@ -269,7 +269,7 @@ mod tests {
         }
     }
 
-    fn listing(node: NodeEntry) -> Inventory {
+    fn inventory_with(node: NodeEntry) -> Inventory {
         Inventory {
             cluster: ClusterId([1; 16]),
             revision: (1, 0),
@@ -282,20 +282,20 @@ mod tests {
 
     #[test]
     fn own_shelf_missing_from_directory_is_retained_unless_removed() {
-        let (mut next, own) = (listing(n4(4, &[1])), n4(4, &[1, 2, 3]));
+        let (mut next, own_entry) = (inventory_with(n4(4, &[1])), n4(4, &[1, 2, 3]));
         let removed = RemovedShelf {
             id: ShelfId([3; 16]),
-            node: own.id,
+            node: own_entry.id,
             name: "s3".to_owned(),
         };
-        restore_own_entry(&mut next, &own, &[removed]);
+        restore_own_entry(&mut next, &own_entry, &[removed]);
         assert_eq!(next.nodes, [n4(4, &[1, 2])]);
     }
 
     #[test]
     fn node_missing_from_directory_finds_own_entry_despite_name_clash() {
-        let (mut next, own) = (listing(n4(5, &[2])), n4(4, &[1]));
-        restore_own_entry(&mut next, &own, &[]);
-        assert_eq!((next.node("n4"), next.nodes.len()), (Some(&own), 2));
+        let (mut next, own_entry) = (inventory_with(n4(5, &[2])), n4(4, &[1]));
+        restore_own_entry(&mut next, &own_entry, &[]);
+        assert_eq!((next.node("n4"), next.nodes.len()), (Some(&own_entry), 2));
     }
 }

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use anyhow::Context;
+use async_trait::async_trait;
 use cluster_config::{NodeEndpoint, NodeEntry, ShelfEntry};
 use cluster_directory::{AddNode, AddShelf, AddedShelf, ChangeError, Directory, Read, SetAddress, Topology};
 use mail_model::Level;
@@ -11,11 +12,12 @@ use node_base::worker::Worker;
 use tokio::time::sleep;
 
 use super::{Machines, added_shelf, address};
-use crate::limits::INVENTORY_EVERY;
+use crate::limits::INVENTORY_RETRY_INTERVAL;
 
 /// The worker that registers this node in the directory.
 pub struct NodeRegistrar(pub Arc<Machines>, pub Directory);
 
+#[async_trait]
 impl Worker for NodeRegistrar {
     const NAME: &'static str = "introducer";
 
@@ -26,7 +28,7 @@ impl Worker for NodeRegistrar {
             let recovered_ms = self.0.current().revision.0;
             self.register_with_retries().await;
             // `Machines` holds the sender.
-            let _ = inventory.wait_for(|now| now.revision.0 != recovered_ms).await;
+            let _ = inventory.wait_for(|current| current.revision.0 != recovered_ms).await;
         }
     }
 }
@@ -42,25 +44,25 @@ impl NodeRegistrar {
                 );
             }
             tracing::debug!(%error, "failed to register this node's address in the directory, will retry");
-            sleep(INVENTORY_EVERY).await;
+            sleep(INVENTORY_RETRY_INTERVAL).await;
         }
     }
 
     async fn register(&self) -> anyhow::Result<()> {
         let Self(machines, directory) = self;
-        let (node, own, inventory) = (machines.id, &machines.own, machines.current());
+        let (node, node_config, inventory) = (machines.id, &machines.node_config, machines.current());
         let topology = directory
             .topology(Read::Fresh)
             .await?
             .context("the directory is not bootstrapped")?;
-        let address = address(NodeEndpoint::of(own));
+        let address = address(NodeEndpoint::from_config(node_config));
         let shelves = unlisted_shelves(machines.own_entry(&inventory), &topology);
         let Some(info) = topology.nodes.iter().find(|info| info.id == node) else {
             // The directory refuses a node that it has removed.
             directory
                 .change(AddNode {
                     node,
-                    name: own.name.to_string(),
+                    name: node_config.name.to_string(),
                     address,
                     shelves,
                     replaces: None,
@@ -68,21 +70,24 @@ impl NodeRegistrar {
                 .await?;
             return Ok(());
         };
-        for founded in machines
+        for initial_shelf in machines
             .own_entry(&machines.bootstrap_inventory)
             .map_or(&[][..], |entry| &entry.shelves)
         {
             if topology
                 .shelves
                 .iter()
-                .any(|info| info.id == founded.id && info.record.attributes.is_none())
+                .any(|info| info.id == initial_shelf.id && info.record.attributes.is_none())
             {
                 // Labels that were edited after the bootstrap never took effect, and must not start moves now.
-                let configured = own.shelves.iter().find(|dir| dir.name.as_str() == founded.name);
-                let weight = configured.map_or(founded.weight, |dir| dir.weight);
+                let configured = node_config
+                    .shelves
+                    .iter()
+                    .find(|dir| dir.name.as_str() == initial_shelf.name);
+                let weight = configured.map_or(initial_shelf.weight, |dir| dir.weight);
                 let shelf = added_shelf(ShelfEntry {
                     weight,
-                    ..founded.clone()
+                    ..initial_shelf.clone()
                 });
                 directory.change(AddShelf { node, shelf }).await?;
             }
@@ -98,8 +103,9 @@ impl NodeRegistrar {
 }
 
 /// The shelves of this node that the directory neither lists nor has removed.
-fn unlisted_shelves(own: Option<&NodeEntry>, topology: &Topology) -> Vec<AddedShelf> {
-    own.into_iter()
+fn unlisted_shelves(own_entry: Option<&NodeEntry>, topology: &Topology) -> Vec<AddedShelf> {
+    own_entry
+        .into_iter()
         .flat_map(|entry| &entry.shelves)
         .filter(|shelf| topology.shelves.iter().all(|info| info.id != shelf.id))
         .filter(|shelf| topology.removed_shelves.iter().all(|removed| removed.id != shelf.id))

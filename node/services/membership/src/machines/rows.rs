@@ -15,13 +15,13 @@ pub(super) fn inventory(topology: &Topology, initial: &Inventory) -> Inventory {
     for info in &topology.shelves {
         shelves.entry(info.record.node).or_default().push(info);
     }
-    let place = |id| initial.nodes.iter().position(|node| node.id == id);
+    let initial_index = |id| initial.nodes.iter().position(|node| node.id == id);
     let entry = |info: &NodeInfo| {
-        let first = place(info.id).map_or(&[][..], |at| &initial.nodes[at].shelves);
-        node(info, &shelves.remove(&info.id).unwrap_or_default(), first)
+        let initial_shelves = initial_index(info.id).map_or(&[][..], |index| &initial.nodes[index].shelves);
+        node(info, &shelves.remove(&info.id).unwrap_or_default(), initial_shelves)
     };
     let mut nodes: Vec<NodeEntry> = topology.nodes.iter().map(entry).collect();
-    nodes.sort_by_cached_key(|node| (place(node.id).unwrap_or(usize::MAX), node.name.clone()));
+    nodes.sort_by_cached_key(|node| (initial_index(node.id).unwrap_or(usize::MAX), node.name.clone()));
     let removed = topology.removed_nodes.iter().map(|node| RemovedNodeEntry {
         id: node.id,
         name: node.name.clone(),
@@ -49,10 +49,12 @@ pub(super) fn inventory(topology: &Topology, initial: &Inventory) -> Inventory {
 }
 
 fn node(info: &NodeInfo, shelves: &[&ShelfInfo], initial: &[ShelfEntry]) -> NodeEntry {
-    let place = |id| initial.iter().position(|shelf| shelf.id == id);
+    let initial_index = |id| initial.iter().position(|shelf| shelf.id == id);
     let entry = |ShelfInfo { id, record }: &ShelfInfo| {
         let ShelfAttributes { labels, weight } = record.attributes.clone().unwrap_or_else(|| ShelfAttributes {
-            labels: place(*id).map(|at| initial[at].labels.clone()).unwrap_or_default(),
+            labels: initial_index(*id)
+                .map(|index| initial[index].labels.clone())
+                .unwrap_or_default(),
             weight: SHELF_WEIGHT_DEFAULT,
         });
         ShelfEntry {
@@ -63,16 +65,16 @@ fn node(info: &NodeInfo, shelves: &[&ShelfInfo], initial: &[ShelfEntry]) -> Node
         }
     };
     let mut shelves: Vec<ShelfEntry> = shelves.iter().copied().map(entry).collect();
-    shelves.sort_by_cached_key(|shelf| (place(shelf.id).unwrap_or(usize::MAX), shelf.name.clone()));
-    let reach = |at: NodeAddress| NodeEndpoint {
-        host: at.host,
-        node_port: at.node_port,
-        admin_port: at.admin_port,
+    shelves.sort_by_cached_key(|shelf| (initial_index(shelf.id).unwrap_or(usize::MAX), shelf.name.clone()));
+    let to_endpoint = |index: NodeAddress| NodeEndpoint {
+        host: index.host,
+        node_port: index.node_port,
+        admin_port: index.admin_port,
     };
     NodeEntry {
         id: info.id,
         name: info.record.name.clone(),
-        reach: info.record.address.clone().map(reach),
+        reach: info.record.address.clone().map(to_endpoint),
         shelves,
     }
 }
@@ -88,21 +90,17 @@ pub fn key_entry(node: NodeId, key: &NodeKey) -> KeyEntry {
 }
 
 /// Converts an endpoint to a `NodeAddress` with the same host and ports.
-pub fn address(at: NodeEndpoint) -> NodeAddress {
+pub fn address(endpoint: NodeEndpoint) -> NodeAddress {
     NodeAddress {
-        host: at.host,
-        node_port: at.node_port,
-        admin_port: at.admin_port,
+        host: endpoint.host,
+        node_port: endpoint.node_port,
+        admin_port: endpoint.admin_port,
     }
 }
 
 /// Converts a shelf entry to an `AddedShelf`, with its labels and weight as attributes.
 pub fn added_shelf(shelf: ShelfEntry) -> AddedShelf {
     let (id, name, labels, weight) = (shelf.id, shelf.name, shelf.labels, shelf.weight);
-    let traits = ShelfAttributes { labels, weight };
-    AddedShelf {
-        id,
-        name,
-        attributes: traits,
-    }
+    let attributes = ShelfAttributes { labels, weight };
+    AddedShelf { id, name, attributes }
 }

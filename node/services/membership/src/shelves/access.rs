@@ -4,12 +4,12 @@ use shelf::{Shelf, ShelfError};
 use tokio::time::sleep;
 
 use super::scrub::run_blocking;
-use crate::limits::ACCESS_EVERY;
+use crate::limits::ACCESS_CHECK_INTERVAL;
 
 /// Checks until the shelf is closed or fails, and returns that error.
 pub(super) async fn run(shelf: Shelf) -> Result<(), ShelfError> {
     loop {
-        sleep(ACCESS_EVERY).await;
+        sleep(ACCESS_CHECK_INTERVAL).await;
         let shelf_clone = shelf.clone();
         run_blocking(&shelf, move || shelf_clone.check_access()).await?;
     }

@@ -5,7 +5,10 @@ use std::time::{Duration, Instant};
 
 use shelf::InFlight;
 
-use crate::limits::{SLOW_AFTER, SLOW_CALLS_FOR, SLOW_CALLS_MAX, STALLED_AFTER, UNFIT_AFTER, WATCH_EVERY};
+use crate::limits::{
+    CALL_CHECK_INTERVAL, SLOW_CALL_THRESHOLD, SLOW_CALLS_MAX, SLOW_CALLS_WINDOW, STALLED_CALL_THRESHOLD,
+    UNFIT_CALL_THRESHOLD,
+};
 
 /// The latency class of the oldest call in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,7 +35,7 @@ pub(super) struct CallMonitor {
     /// The age of the oldest call at the last check.
     age: Duration,
     /// The times at which the most recent slow calls were detected.
-    slow: VecDeque<Instant>,
+    slow_call_times: VecDeque<Instant>,
 }
 
 impl CallMonitor {
@@ -40,41 +43,46 @@ impl CallMonitor {
         Self {
             last_checked: now,
             age: Duration::ZERO,
-            slow: VecDeque::new(),
+            slow_call_times: VecDeque::new(),
         }
     }
 
     /// Runs one check. Call it every [`CALL_CHECK_INTERVAL`].
     pub(super) fn check(&mut self, oldest: Option<InFlight>, now: Instant) -> CallLatency {
         // If this process was suspended, the age of a call says nothing about the disk.
-        let was_stopped = now.saturating_duration_since(self.last_checked) > 4 * WATCH_EVERY;
+        let was_stopped = now.saturating_duration_since(self.last_checked) > 4 * CALL_CHECK_INTERVAL;
         self.last_checked = now;
         if was_stopped {
             return CallLatency::Normal;
         }
         let age = oldest.map_or(Duration::ZERO, |call| call.age);
-        let before = std::mem::replace(&mut self.age, age);
+        let previous_age = std::mem::replace(&mut self.age, age);
         match oldest {
-            Some(call) if age >= STALLED_AFTER => CallLatency::Hung(call),
-            Some(call) if age >= UNFIT_AFTER => CallLatency::TooSlow(call),
-            _ if before >= UNFIT_AFTER => CallLatency::Recovered,
+            Some(call) if age >= STALLED_CALL_THRESHOLD => CallLatency::Hung(call),
+            Some(call) if age >= UNFIT_CALL_THRESHOLD => CallLatency::TooSlow(call),
+            _ if previous_age >= UNFIT_CALL_THRESHOLD => CallLatency::Recovered,
             // If the age has decreased, this is a different call.
-            Some(call) if age >= SLOW_AFTER && (before < SLOW_AFTER || age < before) => match self.is_often_slow(now) {
-                true => CallLatency::OftenSlow(call),
-                false => CallLatency::Slow(call),
-            },
+            Some(call) if age >= SLOW_CALL_THRESHOLD && (previous_age < SLOW_CALL_THRESHOLD || age < previous_age) => {
+                match self.is_often_slow(now) {
+                    true => CallLatency::OftenSlow(call),
+                    false => CallLatency::Slow(call),
+                }
+            }
             _ => CallLatency::Normal,
         }
     }
 
     /// Records a slow call, and returns whether too many were slow recently.
     fn is_often_slow(&mut self, now: Instant) -> bool {
-        self.slow.push_back(now);
-        if self.slow.len() > SLOW_CALLS_MAX {
-            self.slow.pop_front();
+        self.slow_call_times.push_back(now);
+        if self.slow_call_times.len() > SLOW_CALLS_MAX {
+            self.slow_call_times.pop_front();
         }
-        let first = self.slow.front().filter(|_| self.slow.len() == SLOW_CALLS_MAX);
-        first.is_some_and(|first| now.saturating_duration_since(*first) <= SLOW_CALLS_FOR)
+        let first = self
+            .slow_call_times
+            .front()
+            .filter(|_| self.slow_call_times.len() == SLOW_CALLS_MAX);
+        first.is_some_and(|first| now.saturating_duration_since(*first) <= SLOW_CALLS_WINDOW)
     }
 }
 
@@ -86,13 +94,13 @@ mod tests {
     fn call_is_reported_slow_once_then_too_slow_then_hung() {
         let start = Instant::now();
         let mut calls = CallMonitor::new(start);
-        let mut look = |ms: u64| {
+        let mut check_at = |ms: u64| {
             let call = InFlight {
                 operation: "sync log",
                 age: Duration::from_millis(ms),
             };
-            let pace = calls.check(Some(call), start + Duration::from_millis(ms));
-            (pace != CallLatency::Normal).then_some(match pace {
+            let latency = calls.check(Some(call), start + Duration::from_millis(ms));
+            (latency != CallLatency::Normal).then_some(match latency {
                 CallLatency::Normal => "",
                 CallLatency::Slow(_) => "slow",
                 CallLatency::OftenSlow(_) => "often slow",
@@ -101,11 +109,14 @@ mod tests {
                 CallLatency::Recovered => "recovered",
             })
         };
-        let told: Vec<_> = (0..=40).map(|turn| look(turn * 250)).collect();
-        let count = |what: &str| told.iter().filter(|told| **told == Some(what)).count();
-        assert_eq!((told[3], told[4], told[5], told[11]), (None, Some("slow"), None, None));
+        let reports: Vec<_> = (0..=40).map(|tick| check_at(tick * 250)).collect();
+        let count = |kind: &str| reports.iter().filter(|reports| **reports == Some(kind)).count();
         assert_eq!(
-            (told[12], told[39], told[40]),
+            (reports[3], reports[4], reports[5], reports[11]),
+            (None, Some("slow"), None, None)
+        );
+        assert_eq!(
+            (reports[12], reports[39], reports[40]),
             (Some("too slow"), Some("too slow"), Some("hangs"))
         );
         assert_eq!(count("slow"), 1);
@@ -128,8 +139,8 @@ mod tests {
                     operation: "sync log",
                     age,
                 });
-                let pace = calls.check(running, start + Duration::from_millis(*ms));
-                matches!(pace, CallLatency::OftenSlow(_))
+                let latency = calls.check(running, start + Duration::from_millis(*ms));
+                matches!(latency, CallLatency::OftenSlow(_))
             })
         };
         assert_eq!(unfit_after(1_500, 0), Some(7_000));
@@ -145,7 +156,7 @@ mod tests {
         let call = Some(InFlight { operation: "read", age });
         assert_eq!(calls.check(call, start + age), CallLatency::Normal);
         assert!(matches!(
-            calls.check(call, start + age + WATCH_EVERY),
+            calls.check(call, start + age + CALL_CHECK_INTERVAL),
             CallLatency::Hung(_)
         ));
     }

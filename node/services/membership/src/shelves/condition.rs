@@ -19,7 +19,7 @@ pub(super) struct ShelfConditions {
 #[derive(Clone, Copy)]
 struct ShelfCondition {
     state: State,
-    room: FreeSpaceClass,
+    free_space: FreeSpaceClass,
     /// Whether an administrator has asked to drain the shelf.
     is_drained: bool,
 }
@@ -31,8 +31,10 @@ impl ShelfConditions {
     }
 
     /// Publishes the current state of a shelf.
-    pub(super) fn update(&self, shelf: ShelfId, state: State, room: FreeSpaceClass) {
-        self.change(shelf, |condition| (condition.state, condition.room) = (state, room));
+    pub(super) fn update(&self, shelf: ShelfId, state: State, free_space: FreeSpaceClass) {
+        self.change(shelf, |condition| {
+            (condition.state, condition.free_space) = (state, free_space)
+        });
     }
 
     /// Sets whether a shelf is drained.
@@ -63,18 +65,21 @@ impl ShelfConditions {
         let mut shelves = self.lock();
         change(shelves.entry(shelf).or_insert(ShelfCondition {
             state: State::Starting,
-            room: FreeSpaceClass::Enough,
+            free_space: FreeSpaceClass::Enough,
             is_drained: false,
         }));
         self.publish(&shelves);
     }
 
     fn publish(&self, shelves: &BTreeMap<ShelfId, ShelfCondition>) {
-        let short = shelves
+        let low_space = shelves
             .iter()
-            .filter(|(_, condition)| condition.room > FreeSpaceClass::Enough);
-        self.replicator
-            .set_low_space_shelves(short.map(|(shelf, condition)| (*shelf, condition.room)).collect());
+            .filter(|(_, condition)| condition.free_space > FreeSpaceClass::Enough);
+        self.replicator.set_low_space_shelves(
+            low_space
+                .map(|(shelf, condition)| (*shelf, condition.free_space))
+                .collect(),
+        );
         let unfit = shelves.iter().filter(|(_, condition)| condition.is_unfit_to_lead());
         self.replicator
             .set_unfit_shelves(unfit.map(|(shelf, _)| *shelf).collect());
@@ -83,6 +88,6 @@ impl ShelfConditions {
 
 impl ShelfCondition {
     fn is_unfit_to_lead(self) -> bool {
-        self.state != State::Healthy || self.room >= FreeSpaceClass::NoLeaders || self.is_drained
+        self.state != State::Healthy || self.free_space >= FreeSpaceClass::NoLeaders || self.is_drained
     }
 }

@@ -4,15 +4,15 @@ use std::time::SystemTime;
 
 use shelf::{Incident, Judgement, Mismatch, RecoveryEvent, Reread, Shelf, ShelfError, Verdict, judge};
 
-use crate::limits::{EVIDENCE_SHOWN, MISREADS_SHOWN_FOR, TRIALS_MAX};
+use crate::limits::{ATTEMPT_HISTORY_MAX, EVIDENCE_LINES_MAX, MISREADS_RETENTION};
 
 /// The errors and recovery attempts of one shelf.
 #[derive(Clone, Default)]
 pub(super) struct FaultHistory {
     /// Misreads before this time are ignored.
-    since: Option<SystemTime>,
+    healthy_at: Option<SystemTime>,
     incidents: Vec<Incident>,
-    trials: Vec<RecoveryEvent>,
+    recovery_events: Vec<RecoveryEvent>,
     /// Checksum mismatches that closed the shelf before it last became healthy. The next read of that block may come much later.
     earlier_mismatches: Vec<ShelfError>,
     /// Why the shelf was reinitialized; cleared when it fails again. For display only.
@@ -22,15 +22,15 @@ pub(super) struct FaultHistory {
 #[derive(Clone)]
 struct Reinitialization {
     verdict: Option<Verdict>,
-    because: String,
+    reason: String,
 }
 
 impl FaultHistory {
     /// Starts the history of a shelf that was healthy at time `healthy_at`.
-    fn since(healthy_at: SystemTime) -> Self {
+    fn healthy_since(healthy_at: SystemTime) -> Self {
         let since = Some(healthy_at);
         Self {
-            since,
+            healthy_at: since,
             ..Self::default()
         }
     }
@@ -38,35 +38,38 @@ impl FaultHistory {
     /// Resets the history when the shelf becomes healthy. Retains only the checksum mismatches.
     pub(super) fn reset(&mut self, healthy_at: SystemTime) {
         let Self {
-            earlier_mismatches: mut earlier,
-            trials,
+            earlier_mismatches: mut mismatches,
+            recovery_events: trials,
             ..
-        } = std::mem::replace(self, Self::since(healthy_at));
-        earlier.extend(trials.into_iter().filter_map(|trial| match trial {
+        } = std::mem::replace(self, Self::healthy_since(healthy_at));
+        mismatches.extend(trials.into_iter().filter_map(|event| match event {
             RecoveryEvent::Failed(error) if Mismatch::from_error(&error).is_some() => Some(error),
             _ => None,
         }));
-        self.earlier_mismatches = earlier.split_off(earlier.len().saturating_sub(TRIALS_MAX));
+        self.earlier_mismatches = mismatches.split_off(mismatches.len().saturating_sub(ATTEMPT_HISTORY_MAX));
     }
 
     /// Returns the history of a healthy shelf, which consists of the misreads of the last day.
     pub(super) fn recent_misreads(shelf: &Shelf) -> Self {
-        let mut case = Self::since(SystemTime::now() - MISREADS_SHOWN_FOR);
-        case.set_misread(shelf.incidents());
-        case
+        let mut history = Self::healthy_since(SystemTime::now() - MISREADS_RETENTION);
+        history.set_misreads(shelf.incidents());
+        history
     }
 
     /// Starts the history of a reinitialized shelf. `verdict` is the verdict on its disk; a new disk has none.
     pub(super) fn after_reinitialization(verdict: Option<Verdict>, because: String) -> Self {
         Self {
-            reinitialized: Some(Reinitialization { verdict, because }),
+            reinitialized: Some(Reinitialization {
+                verdict,
+                reason: because,
+            }),
             ..Self::default()
         }
     }
 
     /// Records a failure or a recovery attempt, and returns the updated judgement.
-    pub(super) fn record(&mut self, trial: RecoveryEvent) -> Judgement {
-        if let RecoveryEvent::Failed(error) = &trial {
+    pub(super) fn record(&mut self, event: RecoveryEvent) -> Judgement {
+        if let RecoveryEvent::Failed(error) = &event {
             let mismatch = Mismatch::from_error(error);
             // The mismatch has recurred. Restore all earlier mismatches, because differing ones indicate a link fault.
             if self
@@ -74,59 +77,66 @@ impl FaultHistory {
                 .iter()
                 .any(|earlier| Mismatch::from_error(earlier) == mismatch)
             {
-                self.trials
+                self.recovery_events
                     .splice(..0, self.earlier_mismatches.drain(..).map(RecoveryEvent::Failed));
             }
         }
-        if !matches!(trial, RecoveryEvent::Opened(_)) {
+        if !matches!(event, RecoveryEvent::Opened(_)) {
             self.reinitialized = None;
         }
-        self.trials.push(trial);
-        self.trials.drain(..self.trials.len().saturating_sub(TRIALS_MAX));
-        judge(&self.incidents, &self.trials)
+        self.recovery_events.push(event);
+        self.recovery_events
+            .drain(..self.recovery_events.len().saturating_sub(ATTEMPT_HISTORY_MAX));
+        judge(&self.incidents, &self.recovery_events)
     }
 
     /// Records the misreads seen since the shelf was last opened.
-    pub(super) fn set_misread(&mut self, mut incidents: Vec<Incident>) {
-        incidents.retain(|incident| self.since.is_none_or(|since| incident.at > since));
+    pub(super) fn set_misreads(&mut self, mut incidents: Vec<Incident>) {
+        incidents.retain(|incident| self.healthy_at.is_none_or(|since| incident.time > since));
         self.incidents = incidents;
     }
 
     /// Whether any failure or recovery attempt is recorded.
-    pub(super) fn has_trials(&self) -> bool {
-        !self.trials.is_empty()
+    pub(super) fn has_recovery_events(&self) -> bool {
+        !self.recovery_events.is_empty()
     }
 
     /// Returns the verdict on the current or most recent fault, or `None` if no error was seen.
     pub(super) fn verdict(&self) -> Option<Verdict> {
-        let is_fine = |trial: &RecoveryEvent| matches!(trial, RecoveryEvent::Opened(found) if found.is_trusted());
-        let of_misreads = || (!self.incidents.is_empty()).then(|| judge(&self.incidents, &[]).verdict);
+        let is_clean_open =
+            |event: &RecoveryEvent| matches!(event, RecoveryEvent::Opened(open_verdict) if open_verdict.is_trusted());
+        let misread_verdict = || (!self.incidents.is_empty()).then(|| judge(&self.incidents, &[]).verdict);
         match &self.reinitialized {
-            Some(anew) => anew.verdict.or_else(of_misreads),
-            None if self.trials.iter().all(is_fine) => of_misreads(),
-            None => Some(judge(&self.incidents, &self.trials).verdict),
+            Some(reinitialization) => reinitialization.verdict.or_else(misread_verdict),
+            None if self.recovery_events.iter().all(is_clean_open) => misread_verdict(),
+            None => Some(judge(&self.incidents, &self.recovery_events).verdict),
         }
     }
 
     /// Returns the verdict and the recent observations, one per line, oldest first. Empty if there was no problem.
     pub(super) fn evidence(&self) -> Vec<String> {
         let verdict = self.verdict().map(|verdict| format!("verdict: {verdict}"));
-        let anew = self
+        let reinitialization = self
             .reinitialized
             .iter()
-            .map(|anew| format!("began anew: {}", anew.because));
-        let last = |count: usize| count.saturating_sub(EVIDENCE_SHOWN);
+            .map(|reinitialization| format!("began anew: {}", reinitialization.reason));
+        let skip_count = |count: usize| count.saturating_sub(EVIDENCE_LINES_MAX);
         let misreads = self
             .incidents
             .iter()
-            .skip(last(self.incidents.len()))
+            .skip(skip_count(self.incidents.len()))
             .map(describe_misread);
         let trials = self
-            .trials
+            .recovery_events
             .iter()
-            .skip(last(self.trials.len()))
-            .flat_map(describe_trial);
-        verdict.into_iter().chain(anew).chain(misreads).chain(trials).collect()
+            .skip(skip_count(self.recovery_events.len()))
+            .flat_map(describe_recovery_event);
+        verdict
+            .into_iter()
+            .chain(reinitialization)
+            .chain(misreads)
+            .chain(trials)
+            .collect()
     }
 }
 
@@ -137,15 +147,15 @@ fn describe_misread(incident: &Incident) -> String {
     }
 }
 
-fn describe_trial(trial: &RecoveryEvent) -> Vec<String> {
-    match trial {
+fn describe_recovery_event(event: &RecoveryEvent) -> Vec<String> {
+    match event {
         RecoveryEvent::Failed(error) => vec![format!("ended its work: {error}")],
         RecoveryEvent::OpenFailed(error) => vec![format!("not opened: {error}")],
         RecoveryEvent::Opened(verdict) => vec![format!("opened: {verdict}")],
-        RecoveryEvent::Examined(look) if look.all_passed() => vec!["looked at: all fine".to_owned()],
-        RecoveryEvent::Examined(look) => {
-            let troubled = look.findings.iter().filter(|finding| finding.error.is_some());
-            troubled.map(|finding| format!("looked at: {finding}")).collect()
+        RecoveryEvent::Examined(examination) if examination.all_passed() => vec!["looked at: all fine".to_owned()],
+        RecoveryEvent::Examined(examination) => {
+            let failed_steps = examination.findings.iter().filter(|finding| finding.error.is_some());
+            failed_steps.map(|finding| format!("looked at: {finding}")).collect()
         }
     }
 }
@@ -160,93 +170,102 @@ mod tests {
     fn misreads_are_evidence_until_the_shelf_is_healthy_again() {
         let misread = |at| Incident {
             number: 1,
-            at,
+            time: at,
             column: Column::State,
             error: ShelfError::damage(&ShelfLabel::new("a", 1), "read", "checksum mismatch"),
             outcome: Reread::RightAt(2),
         };
-        let (before, well) = (SystemTime::UNIX_EPOCH, SystemTime::now());
-        let mut case = FaultHistory::default();
-        assert!(case.evidence().is_empty());
-        case.set_misread(vec![misread(before)]);
-        let told = [
+        let (long_ago, healthy_at) = (SystemTime::UNIX_EPOCH, SystemTime::now());
+        let mut history = FaultHistory::default();
+        assert!(history.evidence().is_empty());
+        history.set_misreads(vec![misread(long_ago)]);
+        let expected = [
             "verdict: transient link",
             "misread, right at reading 2: read on shelf a: checksum mismatch",
         ];
-        assert_eq!(case.evidence(), told);
-        let mut case = FaultHistory::since(well);
-        case.set_misread(vec![misread(before)]);
-        assert!(case.evidence().is_empty());
+        assert_eq!(history.evidence(), expected);
+        let mut history = FaultHistory::healthy_since(healthy_at);
+        history.set_misreads(vec![misread(long_ago)]);
+        assert!(history.evidence().is_empty());
     }
 
     #[test]
     fn mismatch_repeated_after_probation_is_damage() {
-        let fails = |case: &mut FaultHistory, offset: u32| {
+        let record_mismatch = |history: &mut FaultHistory, offset: u32| {
             let detail = format!("block checksum mismatch: stored = 1, computed = 2 in 9.sst offset {offset} size 9");
             let error = ShelfError::damage(&ShelfLabel::new("a", 1), "scan", detail);
-            case.set_misread(vec![Incident {
+            history.set_misreads(vec![Incident {
                 number: 1,
-                at: SystemTime::now(),
+                time: SystemTime::now(),
                 column: Column::State,
                 error: error.clone(),
                 outcome: Reread::WrongEachTime,
             }]);
-            case.record(RecoveryEvent::Failed(error));
-            let judged = case.record(RecoveryEvent::Examined(Examination::default()));
-            (judged.verdict, judged.next)
+            history.record(RecoveryEvent::Failed(error));
+            let judgement = history.record(RecoveryEvent::Examined(Examination::default()));
+            (judgement.verdict, judgement.next_action)
         };
-        let mut case = FaultHistory::default();
+        let mut history = FaultHistory::default();
         for offset in [0, 9] {
-            assert_eq!(fails(&mut case, offset), (Verdict::Unknown, NextAction::Open));
-            case.record(RecoveryEvent::Opened(RestartVerdict::CleanStop));
-            case.reset(SystemTime::UNIX_EPOCH);
-            assert!(!case.has_trials() && case.evidence().is_empty());
+            assert_eq!(
+                record_mismatch(&mut history, offset),
+                (Verdict::Unknown, NextAction::Open)
+            );
+            history.record(RecoveryEvent::Opened(RestartVerdict::CleanStop));
+            history.reset(SystemTime::UNIX_EPOCH);
+            assert!(!history.has_recovery_events() && history.evidence().is_empty());
         }
-        assert_eq!(fails(&mut case, 0), (Verdict::MediaDamage, NextAction::GiveUp));
+        assert_eq!(
+            record_mismatch(&mut history, 0),
+            (Verdict::MediaDamage, NextAction::GiveUp)
+        );
     }
 
     #[test]
     fn history_is_bounded_and_shows_the_latest_evidence() {
-        let mut case = FaultHistory::default();
-        assert!(!case.has_trials());
-        for number in 0..3 * TRIALS_MAX {
+        let mut history = FaultHistory::default();
+        assert!(!history.has_recovery_events());
+        for number in 0..3 * ATTEMPT_HISTORY_MAX {
             let error = ShelfError::new(&ShelfLabel::new("a", 1), ErrorClass::Link, "sync log", number);
-            let judged = case.record(RecoveryEvent::Failed(error));
-            assert_eq!((judged.verdict, judged.next), (Verdict::LinkDown, NextAction::Examine));
+            let judgement = history.record(RecoveryEvent::Failed(error));
+            assert_eq!(
+                (judgement.verdict, judgement.next_action),
+                (Verdict::LinkDown, NextAction::Examine)
+            );
         }
-        assert_eq!(case.trials.len(), TRIALS_MAX);
-        let evidence = case.evidence();
+        assert_eq!(history.recovery_events.len(), ATTEMPT_HISTORY_MAX);
+        let evidence = history.evidence();
         assert_eq!(
             (evidence.len(), evidence[0].as_str()),
-            (1 + EVIDENCE_SHOWN, "verdict: link down")
+            (1 + EVIDENCE_LINES_MAX, "verdict: link down")
         );
-        let last = format!("ended its work: sync log on shelf a: {}", 3 * TRIALS_MAX - 1);
+        let last = format!("ended its work: sync log on shelf a: {}", 3 * ATTEMPT_HISTORY_MAX - 1);
         assert_eq!(evidence.last(), Some(&last));
     }
 
     #[test]
     fn recovered_shelf_retains_its_verdict() {
-        let back = |mut case: FaultHistory, trouble: Option<ErrorClass>| {
-            if let Some(class) = trouble {
-                case.record(RecoveryEvent::Failed(ShelfError::new(
+        let recover = |mut history: FaultHistory, fault: Option<ErrorClass>| {
+            if let Some(class) = fault {
+                history.record(RecoveryEvent::Failed(ShelfError::new(
                     &ShelfLabel::new("a", 1),
                     class,
                     "use",
                     "no",
                 )));
-                let (step, trouble) = ("read".to_owned(), Some((class, "no".to_owned())));
-                let findings = vec![Finding { step, error: trouble }];
-                case.record(RecoveryEvent::Examined(Examination { findings }));
+                let (step, fault) = ("read".to_owned(), Some((class, "no".to_owned())));
+                let findings = vec![Finding { step, error: fault }];
+                history.record(RecoveryEvent::Examined(Examination { findings }));
             }
-            case.record(RecoveryEvent::Opened(RestartVerdict::CleanStop));
-            case.verdict()
+            history.record(RecoveryEvent::Opened(RestartVerdict::CleanStop));
+            history.verdict()
         };
         let rebuilt = || FaultHistory::after_reinitialization(Some(Verdict::MediaDamage), "a damaged table".to_owned());
-        assert_eq!(back(FaultHistory::default(), None), None);
-        assert_eq!(back(rebuilt(), None), Some(Verdict::MediaDamage));
-        assert_eq!(back(rebuilt(), Some(ErrorClass::Link)), Some(Verdict::TransientLink));
+        assert_eq!(recover(FaultHistory::default(), None), None);
+        assert_eq!(recover(rebuilt(), None), Some(Verdict::MediaDamage));
+        assert_eq!(recover(rebuilt(), Some(ErrorClass::Link)), Some(Verdict::TransientLink));
         assert_eq!(
-            back(FaultHistory::default(), Some(ErrorClass::Permission)),
+            recover(FaultHistory::default(), Some(ErrorClass::Permission)),
             Some(Verdict::NoPermission)
         );
     }

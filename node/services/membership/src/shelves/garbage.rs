@@ -3,26 +3,26 @@
 use std::sync::Arc;
 
 use node_base::replicator::NodeReplicator;
-use shelf::limits::GARBAGE_LOOK_EVERY;
+use shelf::limits::GARBAGE_CHECK_INTERVAL;
 use shelf::{CollectStep, ErrorClass, Shelf, ShelfError};
 use tokio::time::sleep;
 
 use super::scrub::{ScrubState, repair_piece, run_blocking};
 use super::space::Watermarks;
-use crate::limits::{GARBAGE_BYTES_PER_SECOND, GARBAGE_RETRY_AFTER};
+use crate::limits::{GARBAGE_BYTES_PER_SECOND, GARBAGE_RETRY_DELAY};
 
 /// Collects garbage until the shelf is closed or fails, and returns that error.
 pub(super) async fn run(
     shelf: Shelf,
     replicator: NodeReplicator,
     scrubs: Arc<ScrubState>,
-    marks: Watermarks,
+    watermarks: Watermarks,
 ) -> Result<(), ShelfError> {
-    let mut collector = shelf.collector(GARBAGE_BYTES_PER_SECOND, marks.tight_permille);
+    let mut collector = shelf.collector(GARBAGE_BYTES_PER_SECOND, watermarks.low_space_permille);
     loop {
-        let collected;
-        (collected, collector) = run_blocking(&shelf, move || Ok((collector.step(), collector))).await?;
-        match collected {
+        let outcome;
+        (outcome, collector) = run_blocking(&shelf, move || Ok((collector.step(), collector))).await?;
+        match outcome {
             Ok(CollectStep::More) => {}
             Ok(CollectStep::Damaged(piece)) => {
                 if !repair_piece(&shelf, &replicator, piece).await {
@@ -30,11 +30,11 @@ pub(super) async fn run(
                     scrubs.request(&shelf).await?;
                 }
             }
-            Ok(CollectStep::Idle) => sleep(GARBAGE_LOOK_EVERY).await,
+            Ok(CollectStep::Idle) => sleep(GARBAGE_CHECK_INTERVAL).await,
             Err(error) if error.class() == ErrorClass::Closed || shelf.failure().is_some() => return Err(error),
             Err(error) => {
                 tracing::warn!(%error, "garbage collection failed, will retry");
-                sleep(GARBAGE_RETRY_AFTER).await;
+                sleep(GARBAGE_RETRY_DELAY).await;
             }
         }
     }

@@ -16,7 +16,8 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use crate::limits::{
-    LOOK_AGAIN_MAX, LOOK_AGAIN_MIN, MISREADS_FOR, MISREADS_MAX, PROBATION_TIMES_MAX, RELAPSE_WITHIN, RENEWED_WITHIN,
+    MISREADS_MAX, MISREADS_WINDOW, PROBATION_FACTOR_MAX, REINIT_WINDOW, RELAPSE_WINDOW, SHELF_RETRY_DELAY_MAX,
+    SHELF_RETRY_DELAY_MIN,
 };
 
 /// The health state of a shelf.
@@ -47,7 +48,7 @@ impl State {
     }
 
     /// Whether the transition to `next` is allowed.
-    fn may_become(self, next: Self) -> bool {
+    fn can_transition_to(self, next: Self) -> bool {
         use State as S;
         match self {
             S::Starting => !matches!(next, S::Starting | S::Failed),
@@ -90,18 +91,18 @@ pub(super) enum Event {
     /// The shelf has failed.
     Failed {
         /// Whether the cause is an I/O call that has not returned.
-        hangs: bool,
+        is_stalled: bool,
     },
     /// All handles to the shelf are released, and all calls have returned.
     Released,
     /// The directory has retired all replicas of the shelf.
-    GivenUp,
+    ReplicasRetired,
     /// The directory has refused to retire the replicas, or is unavailable.
     RetireRefused,
     /// An administrator requests an immediate examination.
     ExamineRequested,
     /// An administrator ends the shelf's probation.
-    Trusted,
+    TrustRequested,
     /// Time passes.
     Tick,
 }
@@ -115,7 +116,7 @@ pub(super) enum Action {
     /// [`Event::NotOpened`].
     Examine,
     /// Ask the directory to retire the shelf's replicas. Ends with [`Event::ReplicasRetired`] or [`Event::RetireRefused`].
-    GiveUp,
+    RetireReplicas,
 }
 
 /// The health state machine of one shelf.
@@ -138,7 +139,7 @@ pub(super) struct Health {
     /// completes a probation.
     retry: (Instant, Duration),
     /// Whether the shelf's replicas are retired while the shelf is not yet reinitialized.
-    is_given_up: bool,
+    replicas_retired: bool,
     /// When the shelf was last reinitialized.
     last_reinitialized: Option<Instant>,
 }
@@ -154,8 +155,8 @@ impl Health {
             probation,
             probation_min: probation,
             last_suspected: None,
-            retry: (now, LOOK_AGAIN_MIN),
-            is_given_up: false,
+            retry: (now, SHELF_RETRY_DELAY_MIN),
+            replicas_retired: false,
             last_reinitialized: None,
         };
         (health, Action::Examine)
@@ -163,7 +164,7 @@ impl Health {
 
     /// Whether the shelf may be reinitialized if it is damaged, because none of its data is needed any more.
     pub(crate) fn may_reinitialize(&self) -> bool {
-        self.is_given_up
+        self.replicas_retired
     }
 
     pub(super) fn state(&self) -> State {
@@ -176,7 +177,7 @@ impl Health {
     }
 
     /// When the probation of a suspect shelf ends, if there is no further incident.
-    pub(crate) fn trusted_at(&self) -> Option<Instant> {
+    pub(crate) fn probation_end(&self) -> Option<Instant> {
         (self.state == State::Suspect).then(|| self.probation_start + self.probation)
     }
 
@@ -185,7 +186,7 @@ impl Health {
         match event {
             Event::Opened | Event::OpenedInDoubt => {
                 self.current_action = None;
-                if std::mem::take(&mut self.is_given_up) {
+                if std::mem::take(&mut self.replicas_retired) {
                     self.last_reinitialized = Some(now);
                 }
                 match (self.state, event) {
@@ -195,41 +196,41 @@ impl Health {
             }
             Event::NotOpened(finding) => {
                 self.current_action = None;
-                self.retry = (now + self.retry.1, (2 * self.retry.1).min(LOOK_AGAIN_MAX));
+                self.retry = (now + self.retry.1, (2 * self.retry.1).min(SHELF_RETRY_DELAY_MAX));
                 self.enter(match finding {
                     Finding::Unreachable => State::LinkDown,
                     Finding::NoSpace => State::Full,
                     Finding::Damage => State::Damaged,
                 });
-                return self.give_up(now);
+                return self.advance_reinitialization(now);
             }
-            Event::GivenUp if self.current_action == Some(Action::GiveUp) => {
-                (self.current_action, self.is_given_up) = (None, true);
-                return self.begin(Action::Examine);
+            Event::ReplicasRetired if self.current_action == Some(Action::RetireReplicas) => {
+                (self.current_action, self.replicas_retired) = (None, true);
+                return self.start_action(Action::Examine);
             }
-            Event::RetireRefused if self.current_action == Some(Action::GiveUp) => {
+            Event::RetireRefused if self.current_action == Some(Action::RetireReplicas) => {
                 self.current_action = None;
-                self.retry = (now + self.retry.1, (2 * self.retry.1).min(LOOK_AGAIN_MAX));
+                self.retry = (now + self.retry.1, (2 * self.retry.1).min(SHELF_RETRY_DELAY_MAX));
             }
             Event::OpenTimedOut if self.is_opening() => self.enter(State::Stalled),
             Event::Misread if self.state.is_in_use() => self.record_misread(now),
             Event::Unfit if self.state.is_in_use() => self.record_incident(now),
-            Event::Failed { hangs } if self.state.is_in_use() => {
+            Event::Failed { is_stalled: hangs } if self.state.is_in_use() => {
                 self.enter(if hangs { State::Stalled } else { State::Failed });
-                return self.begin(Action::Release);
+                return self.start_action(Action::Release);
             }
             Event::Released if self.current_action == Some(Action::Release) => {
                 if self.state == State::Stalled {
                     self.enter(State::Failed);
                 }
                 self.current_action = None;
-                return self.begin(Action::Examine);
+                return self.start_action(Action::Examine);
             }
             Event::ExamineRequested if !self.state.is_in_use() => {
                 self.last_reinitialized = None;
-                return self.begin(Action::Examine);
+                return self.start_action(Action::Examine);
             }
-            Event::Trusted if self.state == State::Suspect => {
+            Event::TrustRequested if self.state == State::Suspect => {
                 // The next fault counts as a first one.
                 self.last_suspected = None;
                 self.misreads.clear();
@@ -238,35 +239,35 @@ impl Health {
             Event::Tick => return self.tick(now),
             // Ignore stale events about a shelf that is already closed.
             Event::Misread | Event::Unfit | Event::Failed { .. } | Event::Released | Event::ExamineRequested => {}
-            Event::GivenUp | Event::RetireRefused | Event::OpenTimedOut | Event::Trusted => {}
+            Event::ReplicasRetired | Event::RetireRefused | Event::OpenTimedOut | Event::TrustRequested => {}
         }
         None
     }
 
     fn tick(&mut self, now: Instant) -> Option<Action> {
         match self.state {
-            State::Suspect if self.trusted_at().is_some_and(|at| now >= at) => self.end_probation(),
-            State::LinkDown | State::Full if now >= self.retry.0 => return self.begin(Action::Examine),
-            State::Damaged if now >= self.retry.0 => return self.give_up(now),
+            State::Suspect if self.probation_end().is_some_and(|at| now >= at) => self.end_probation(),
+            State::LinkDown | State::Full if now >= self.retry.0 => return self.start_action(Action::Examine),
+            State::Damaged if now >= self.retry.0 => return self.advance_reinitialization(now),
             _ => {}
         }
         None
     }
 
     fn end_probation(&mut self) {
-        self.retry.1 = LOOK_AGAIN_MIN;
+        self.retry.1 = SHELF_RETRY_DELAY_MIN;
         self.enter(State::Healthy);
     }
 
     /// Starts the next step toward reinitializing a damaged shelf. A shelf that was reinitialized recently is left to an
     /// administrator.
-    fn give_up(&mut self, now: Instant) -> Option<Action> {
-        let was_renewed = self
+    fn advance_reinitialization(&mut self, now: Instant) -> Option<Action> {
+        let was_recently_reinitialized = self
             .last_reinitialized
-            .is_some_and(|before| now.saturating_duration_since(before) < RENEWED_WITHIN);
+            .is_some_and(|reinitialized_at| now.saturating_duration_since(reinitialized_at) < REINIT_WINDOW);
         match self.state {
-            State::Damaged if self.is_given_up => self.begin(Action::Examine),
-            State::Damaged if !was_renewed => self.begin(Action::GiveUp),
+            State::Damaged if self.replicas_retired => self.start_action(Action::Examine),
+            State::Damaged if !was_recently_reinitialized => self.start_action(Action::RetireReplicas),
             _ => None,
         }
     }
@@ -276,9 +277,9 @@ impl Health {
         if self.misreads.len() > MISREADS_MAX {
             self.misreads.pop_front();
         }
-        let first = self.misreads.front().filter(|_| self.misreads.len() == MISREADS_MAX);
-        let is_often = first.is_some_and(|first| now.saturating_duration_since(*first) <= MISREADS_FOR);
-        if is_often || self.state == State::Suspect {
+        let oldest = self.misreads.front().filter(|_| self.misreads.len() == MISREADS_MAX);
+        let is_frequent = oldest.is_some_and(|oldest| now.saturating_duration_since(*oldest) <= MISREADS_WINDOW);
+        if is_frequent || self.state == State::Suspect {
             self.record_incident(now);
         }
     }
@@ -295,9 +296,9 @@ impl Health {
     fn make_suspect(&mut self, now: Instant) {
         let relapsed = self
             .last_suspected
-            .is_some_and(|before| now.saturating_duration_since(before) < RELAPSE_WITHIN);
+            .is_some_and(|suspected_at| now.saturating_duration_since(suspected_at) < RELAPSE_WINDOW);
         self.probation = match relapsed {
-            true => (2 * self.probation).min(PROBATION_TIMES_MAX * self.probation_min),
+            true => (2 * self.probation).min(PROBATION_FACTOR_MAX * self.probation_min),
             false => self.probation_min,
         };
         self.last_suspected = Some(now);
@@ -306,7 +307,7 @@ impl Health {
         self.enter(State::Suspect);
     }
 
-    fn begin(&mut self, action: Action) -> Option<Action> {
+    fn start_action(&mut self, action: Action) -> Option<Action> {
         if self.current_action.is_some() {
             return None;
         }
@@ -319,7 +320,7 @@ impl Health {
         if self.state == next {
             return;
         }
-        if !self.state.may_become(next) {
+        if !self.state.can_transition_to(next) {
             // This is a bug in the caller. Leave the state unchanged.
             tracing::error!(from = ?self.state, to = ?next, "invalid shelf state transition");
             if cfg!(test) {
@@ -340,8 +341,8 @@ mod tests {
     const MINUTE: Duration = Duration::from_secs(60);
 
     fn opened(now: Instant) -> Health {
-        let (mut health, first) = Health::new(MINUTE, now);
-        assert_eq!(first, Action::Examine);
+        let (mut health, first_action) = Health::new(MINUTE, now);
+        assert_eq!(first_action, Action::Examine);
         assert_eq!(health.step(Event::Opened, now), None);
         assert_eq!(health.state(), State::Healthy);
         health
@@ -349,7 +350,10 @@ mod tests {
 
     /// Simulates a failure followed by an immediate recovery.
     fn relapse(health: &mut Health, now: Instant) {
-        assert_eq!(health.step(Event::Failed { hangs: false }, now), Some(Action::Release));
+        assert_eq!(
+            health.step(Event::Failed { is_stalled: false }, now),
+            Some(Action::Release)
+        );
         assert_eq!(health.step(Event::Released, now), Some(Action::Examine));
         assert_eq!(health.step(Event::Opened, now), None);
         assert_eq!(health.state(), State::Suspect);
@@ -360,7 +364,7 @@ mod tests {
         let start = Instant::now();
         let mut health = opened(start);
         assert_eq!(
-            health.step(Event::Failed { hangs: false }, start),
+            health.step(Event::Failed { is_stalled: false }, start),
             Some(Action::Release)
         );
         assert_eq!(health.state(), State::Failed);
@@ -373,7 +377,7 @@ mod tests {
         assert_eq!(health.step(Event::NotOpened(Finding::Unreachable), start), None);
         assert_eq!(health.state(), State::LinkDown);
         assert_eq!(health.step(Event::Tick, start), None);
-        let later = start + LOOK_AGAIN_MIN;
+        let later = start + SHELF_RETRY_DELAY_MIN;
         assert_eq!(health.step(Event::Tick, later), Some(Action::Examine));
         health.step(Event::Opened, later);
         assert_eq!(health.state(), State::Suspect);
@@ -389,7 +393,7 @@ mod tests {
         let (mut health, _) = Health::new(MINUTE, now);
         assert_eq!(health.step(Event::OpenedInDoubt, now), None);
         assert_eq!(
-            (health.state(), health.trusted_at()),
+            (health.state(), health.probation_end()),
             (State::Suspect, Some(now + MINUTE))
         );
     }
@@ -400,12 +404,12 @@ mod tests {
         let mut health = opened(now);
         for minutes in [1, 2, 4, 8, 16, 16] {
             relapse(&mut health, now);
-            assert_eq!(health.trusted_at(), Some(now + minutes * MINUTE));
+            assert_eq!(health.probation_end(), Some(now + minutes * MINUTE));
             now += MINUTE;
         }
-        now += RELAPSE_WITHIN;
+        now += RELAPSE_WINDOW;
         relapse(&mut health, now);
-        assert_eq!(health.trusted_at(), Some(now + MINUTE));
+        assert_eq!(health.probation_end(), Some(now + MINUTE));
     }
 
     #[test]
@@ -413,12 +417,12 @@ mod tests {
         let now = Instant::now();
         let mut health = opened(now);
         (0..5).for_each(|_| relapse(&mut health, now));
-        assert_eq!(health.step(Event::Trusted, now), None);
+        assert_eq!(health.step(Event::TrustRequested, now), None);
         assert_eq!(health.state(), State::Healthy);
         relapse(&mut health, now);
-        assert_eq!(health.trusted_at(), Some(now + MINUTE));
-        health.step(Event::Failed { hangs: false }, now);
-        assert_eq!(health.step(Event::Trusted, now), None);
+        assert_eq!(health.probation_end(), Some(now + MINUTE));
+        health.step(Event::Failed { is_stalled: false }, now);
+        assert_eq!(health.step(Event::TrustRequested, now), None);
         assert_eq!(health.state(), State::Failed);
     }
 
@@ -426,18 +430,18 @@ mod tests {
     fn misreads_start_probation_if_frequent_or_already_suspect() {
         let start = Instant::now();
         let mut health = opened(start);
-        let apart = MISREADS_FOR / 5;
+        let spacing = MISREADS_WINDOW / 5;
         for number in 0..20 {
-            health.step(Event::Misread, start + number * apart);
+            health.step(Event::Misread, start + number * spacing);
         }
         assert_eq!(health.state(), State::Healthy);
-        let later = start + 30 * apart;
+        let later = start + 30 * spacing;
         for _ in 0..MISREADS_MAX {
             health.step(Event::Misread, later);
         }
-        assert_eq!(health.trusted_at(), Some(later + MINUTE));
+        assert_eq!(health.probation_end(), Some(later + MINUTE));
         health.step(Event::Misread, later + MINUTE / 2);
-        assert_eq!(health.trusted_at(), Some(later + MINUTE / 2 + MINUTE));
+        assert_eq!(health.probation_end(), Some(later + MINUTE / 2 + MINUTE));
     }
 
     #[test]
@@ -445,16 +449,16 @@ mod tests {
         let start = Instant::now();
         let mut health = opened(start);
         let is_damaged = |health: &mut Health, now| {
-            health.step(Event::Failed { hangs: false }, now);
+            health.step(Event::Failed { is_stalled: false }, now);
             health.step(Event::Released, now);
             health.step(Event::NotOpened(Finding::Damage), now)
         };
-        assert_eq!(is_damaged(&mut health, start), Some(Action::GiveUp));
+        assert_eq!(is_damaged(&mut health, start), Some(Action::RetireReplicas));
         assert_eq!(health.step(Event::RetireRefused, start), None);
         assert_eq!((health.state(), health.may_reinitialize()), (State::Damaged, false));
         let later = start + MINUTE;
-        assert_eq!(health.step(Event::Tick, later), Some(Action::GiveUp));
-        assert_eq!(health.step(Event::GivenUp, later), Some(Action::Examine));
+        assert_eq!(health.step(Event::Tick, later), Some(Action::RetireReplicas));
+        assert_eq!(health.step(Event::ReplicasRetired, later), Some(Action::Examine));
         assert!(health.may_reinitialize());
         health.step(Event::Opened, later);
         assert_eq!((health.state(), health.may_reinitialize()), (State::Suspect, false));
@@ -463,7 +467,7 @@ mod tests {
         assert_eq!(health.step(Event::ExamineRequested, later), Some(Action::Examine));
         assert_eq!(
             health.step(Event::NotOpened(Finding::Damage), later),
-            Some(Action::GiveUp)
+            Some(Action::RetireReplicas)
         );
     }
 
@@ -498,10 +502,10 @@ mod tests {
             Event::Misread,
             Event::Unfit,
             Event::OpenTimedOut,
-            Event::Failed { hangs: false },
-            Event::Failed { hangs: true },
+            Event::Failed { is_stalled: false },
+            Event::Failed { is_stalled: true },
             Event::ExamineRequested,
-            Event::Trusted,
+            Event::TrustRequested,
             Event::Tick,
         ]);
         prop_oneof![events.prop_map(Input::Event), finding.prop_map(Input::Done)]
@@ -524,8 +528,8 @@ mod tests {
             }
         }
 
-        fn apply(&mut self, what: Input) {
-            match what {
+        fn apply(&mut self, input: Input) {
+            match input {
                 Input::Event(event) => self.step(event),
                 Input::Done(found) => match (self.doing.take(), found) {
                     (Some(Action::Release), _) => {
@@ -537,8 +541,8 @@ mod tests {
                         self.is_open = true;
                         self.step(Event::Opened);
                     }
-                    (Some(Action::GiveUp), Some(_)) => self.step(Event::RetireRefused),
-                    (Some(Action::GiveUp), None) => self.step(Event::GivenUp),
+                    (Some(Action::RetireReplicas), Some(_)) => self.step(Event::RetireRefused),
+                    (Some(Action::RetireReplicas), None) => self.step(Event::ReplicasRetired),
                     (None, _) => {}
                 },
             }

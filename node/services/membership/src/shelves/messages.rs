@@ -13,28 +13,28 @@ use super::supervisor::ShelfSnapshot;
 /// Returns the event for a state change. A normal start and intermediate states have none.
 pub(super) fn state_change_event(
     name: &str,
-    before: State,
-    now: &ShelfSnapshot,
+    previous_state: State,
+    snapshot: &ShelfSnapshot,
     at: Instant,
 ) -> Option<(EventKind, String)> {
-    let reason = &now.reason;
-    let event = match now.state {
+    let reason = &snapshot.reason;
+    let event = match snapshot.state {
         State::Starting => return None,
-        State::Healthy if before == State::Starting => return None,
+        State::Healthy if previous_state == State::Starting => return None,
         State::Healthy => (
             EventKind::ShelfHealthy,
             format!("shelf {name} has completed its probation, and may lead again"),
         ),
-        State::Suspect if before.is_in_use() => (
+        State::Suspect if previous_state.is_in_use() => (
             EventKind::ShelfSuspect,
             format!("shelf {name} stays in use but leads no group for now: {reason}"),
         ),
         State::Suspect => {
-            let minutes = minutes_until(now.trusted_at, at);
+            let minutes = format_time_until(snapshot.probation_end, at);
             let text = format!("shelf {name} is in use again, and leads nothing for {minutes}");
             (EventKind::ShelfBack, text)
         }
-        State::Failed if before == State::Stalled => return None,
+        State::Failed if previous_state == State::Stalled => return None,
         State::Failed => (EventKind::ShelfFailed, format!("shelf {name} has failed: {reason}")),
         State::Stalled => (EventKind::ShelfStalled, format!("shelf {name} hangs: {reason}")),
         State::LinkDown => (
@@ -64,31 +64,35 @@ pub(super) fn doubt_event(name: &str, lost: &str) -> (EventKind, String) {
 }
 
 /// Returns the event for a change of the free space level, if there is one.
-pub(super) fn space_event(name: &str, before: FreeSpaceClass, now: FreeSpaceClass) -> Option<(EventKind, String)> {
-    if now < before && now < FreeSpaceClass::NoLeaders {
-        let was_reported = before >= FreeSpaceClass::NoLeaders;
+pub(super) fn space_event(
+    name: &str,
+    previous: FreeSpaceClass,
+    current: FreeSpaceClass,
+) -> Option<(EventKind, String)> {
+    if current < previous && current < FreeSpaceClass::NoLeaders {
+        let was_reported = previous >= FreeSpaceClass::NoLeaders;
         return was_reported.then(|| (EventKind::ShelfRoom, format!("shelf {name} has free space again")));
     }
-    (now > before && now >= FreeSpaceClass::NoLeaders).then(|| {
+    (current > previous && current >= FreeSpaceClass::NoLeaders).then(|| {
         (
             EventKind::ShelfFull,
-            format!("shelf {name} fills up: {}", describe_space_level(now)),
+            format!("shelf {name} fills up: {}", describe_space_level(current)),
         )
     })
 }
 
 /// Returns the event for a completed scrub.
 pub(super) fn scrub_event(name: &str, report: &ScrubReport) -> (EventKind, String) {
-    let read = format!("all {} MiB on shelf {name} were read from its disk", report.bytes >> 20);
+    let summary = format!("all {} MiB on shelf {name} were read from its disk", report.bytes >> 20);
     match (report.damaged, report.damaged.saturating_sub(report.repaired)) {
-        (0, _) => (EventKind::ShelfScrubbed, format!("{read}, and nothing is damaged")),
+        (0, _) => (EventKind::ShelfScrubbed, format!("{summary}, and nothing is damaged")),
         (damaged, 0) => {
-            let text = format!("{read}, and {damaged} damaged pieces of message bodies were repaired");
+            let text = format!("{summary}, and {damaged} damaged pieces of message bodies were repaired");
             (EventKind::ShelfMended, text)
         }
-        (damaged, left) => {
+        (damaged, unrepaired) => {
             let text = format!(
-                "{read}, and {damaged} pieces of bodies are damaged: {left} of them have no good copy on any shelf in reach"
+                "{summary}, and {damaged} pieces of bodies are damaged: {unrepaired} of them have no good copy on any shelf in reach"
             );
             (EventKind::ShelfUnmended, text)
         }
@@ -114,8 +118,8 @@ pub(super) const DRAINED: &str = "it is drained: its replicas move to other shel
 pub(super) const EMPTIED: &str = "it is drained and empty: its disk may be taken out";
 
 /// Describes the restrictions on a shelf at this free space level.
-pub(super) fn describe_space_level(room: FreeSpaceClass) -> &'static str {
-    match room {
+pub(super) fn describe_space_level(space_level: FreeSpaceClass) -> &'static str {
+    match space_level {
         FreeSpaceClass::Enough => "there is enough free space",
         FreeSpaceClass::NoReplicas => "nearly full: it gets no new replicas",
         FreeSpaceClass::NoLeaders => "nearly full: it leads nothing, and replicas move to other shelves",
@@ -126,9 +130,9 @@ pub(super) fn describe_space_level(room: FreeSpaceClass) -> &'static str {
     }
 }
 
-fn minutes_until(then: Option<Instant>, now: Instant) -> String {
-    let left = then.map_or(Duration::ZERO, |then| then.saturating_duration_since(now));
-    match left.as_millis().div_ceil(1_000) {
+fn format_time_until(deadline: Option<Instant>, now: Instant) -> String {
+    let remaining = deadline.map_or(Duration::ZERO, |deadline| deadline.saturating_duration_since(now));
+    match remaining.as_millis().div_ceil(1_000) {
         seconds @ 0..100 => format!("{seconds} s"),
         seconds => format!("{} min", seconds.div_ceil(60)),
     }
@@ -138,16 +142,16 @@ fn minutes_until(then: Option<Instant>, now: Instant) -> String {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explanation {
     /// What the state means.
-    pub means: String,
+    pub meaning: String,
     /// What happens next automatically.
-    pub next: String,
+    pub next_step: String,
     /// What the administrator should do.
     pub advice: String,
 }
 
 /// Returns the verdict on the most recent fault of a shelf that is in use.
 fn last_fault(status: &ShelfSnapshot) -> Option<Verdict> {
-    let Some(shelf) = &status.opened else {
+    let Some(shelf) = &status.open_shelf else {
         return status.verdict;
     };
     let verdict = match status.state {
@@ -185,7 +189,7 @@ fn advice_after(fault: Option<Verdict>) -> &'static str {
 /// Explains the state of a shelf.
 pub fn explain(status: &ShelfSnapshot, now: Instant) -> Explanation {
     let fault = last_fault(status);
-    let (means, next, advice) = match status.state {
+    let (meaning, next, advice) = match status.state {
         State::Starting => (
             "It is being opened for the first time since the node started.",
             "It is used as soon as its log is read and its replicas run. No other shelf waits for it.",
@@ -256,7 +260,7 @@ pub fn explain(status: &ShelfSnapshot, now: Instant) -> Explanation {
     let next = match status.state {
         State::Suspect => format!(
             "It may lead again in {}, if it has no further fault until then. holdfast shelf trust ends this probation now.",
-            minutes_until(status.trusted_at, now)
+            format_time_until(status.probation_end, now)
         ),
         State::Damaged => {
             "Its database is moved aside, and it is reinitialized with new replicas, as soon as no group needs it for a \
@@ -267,8 +271,8 @@ pub fn explain(status: &ShelfSnapshot, now: Instant) -> Explanation {
         _ => next.to_owned(),
     };
     Explanation {
-        means: means.to_owned(),
-        next,
+        meaning: meaning.to_owned(),
+        next_step: next,
         advice: advice.to_owned(),
     }
 }
@@ -289,19 +293,19 @@ mod tests {
     #[test]
     fn normal_start_has_no_event_and_recovery_reports_the_probation() {
         let now = Instant::now();
-        let told = |before, picture: &ShelfSnapshot| state_change_event("n1/a", before, picture, now);
-        assert_eq!(told(State::Starting, &snapshot(State::Healthy, "")), None);
-        let back = ShelfSnapshot {
-            trusted_at: Some(now + Duration::from_secs(240)),
+        let event_for = |before, status: &ShelfSnapshot| state_change_event("n1/a", before, status, now);
+        assert_eq!(event_for(State::Starting, &snapshot(State::Healthy, "")), None);
+        let recovered = ShelfSnapshot {
+            probation_end: Some(now + Duration::from_secs(240)),
             ..snapshot(State::Suspect, "")
         };
-        let (kind, text) = told(State::LinkDown, &back).unwrap();
+        let (kind, text) = event_for(State::LinkDown, &recovered).unwrap();
         assert_eq!(
             (kind, text.ends_with("leads nothing for 4 min")),
             (EventKind::ShelfBack, true),
             "{text}"
         );
-        let (kind, text) = told(State::Healthy, &snapshot(State::Failed, "sync log: no such device")).unwrap();
+        let (kind, text) = event_for(State::Healthy, &snapshot(State::Failed, "sync log: no such device")).unwrap();
         assert_eq!(kind, EventKind::ShelfFailed);
         assert!(text.ends_with("no such device"), "{text}");
     }
@@ -324,20 +328,20 @@ mod tests {
 
     #[test]
     fn advice_for_a_recovered_shelf_matches_its_fault() {
-        for (verdict, word) in [
+        for (verdict, keyword) in [
             (Some(Verdict::TransientLink), "cable"),
             (Some(Verdict::MediaDamage), "smartctl"),
             (Some(Verdict::NoSpace), "space"),
             (Some(Verdict::NoPermission), "permissions"),
             (None, "slow"),
         ] {
-            let back = ShelfSnapshot {
+            let recovered = ShelfSnapshot {
                 verdict,
                 ..snapshot(State::Suspect, "")
             };
-            let advice = explain(&back, Instant::now()).advice;
-            assert!(advice.contains(word), "{advice}");
-            assert_eq!(advice.contains("cable"), word == "cable", "{advice}");
+            let advice = explain(&recovered, Instant::now()).advice;
+            assert!(advice.contains(keyword), "{advice}");
+            assert_eq!(advice.contains("cable"), keyword == "cable", "{advice}");
         }
     }
 }

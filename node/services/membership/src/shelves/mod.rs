@@ -46,10 +46,10 @@ pub use self::opener::state_machine_for;
 use self::scrub::ScrubState;
 pub use self::set::Shelves;
 use self::space::Watermarks;
-pub use self::space::{bytes_before_drops, free_bytes};
+pub use self::space::{bytes_before_early_purge, free_bytes};
 pub use self::supervisor::ShelfSnapshot;
 use self::supervisor::{ShelfSupervisor, SupervisorCommand};
-use crate::limits::PROBED_WITHIN;
+use crate::limits::SHELF_PROBE_TIMEOUT;
 
 /// A shelf for this node to manage.
 pub struct ShelfSpec {
@@ -60,13 +60,13 @@ pub struct ShelfSpec {
 }
 
 /// Small files that are copied to every shelf, by name.
-pub type Copies = Arc<[(&'static str, Vec<u8>)]>;
+pub type StateFileCopies = Arc<[(&'static str, Vec<u8>)]>;
 
 /// Retires all replicas of a shelf in the cluster's directory, or says why that is not possible now.
 pub type RetireFn = Arc<dyn Fn(ShelfId) -> BoxFuture<'static, Result<(), String>> + Send + Sync>;
 
 /// What all shelves of a node have in common.
-pub struct Common {
+pub struct ShelfContext {
     /// The node that the shelves belong to.
     pub node: NodeId,
     /// The human-readable name of that node.
@@ -84,7 +84,7 @@ pub struct Common {
     /// The length of the first probation after a fault.
     pub probation: Duration,
     /// Small files that are copied to every shelf, by name.
-    pub copies: Copies,
+    pub copies: StateFileCopies,
 }
 
 /// A handle to one shelf of this node.
@@ -100,70 +100,70 @@ pub struct ShelfHandle {
     scrubs: Arc<ScrubState>,
     conditions: Arc<ShelfConditions>,
     /// Has a single permit, which the replacement in progress holds.
-    replacing: Semaphore,
+    replacement_permit: Semaphore,
 }
 
 /// Spawns the supervisor of a shelf.
-fn spawn_supervisor(spec: ShelfSpec, common: &Common, standing: &Arc<ShelfConditions>) -> ShelfHandle {
+fn spawn_supervisor(spec: ShelfSpec, context: &ShelfContext, conditions: &Arc<ShelfConditions>) -> ShelfHandle {
     let ShelfSpec { id, config } = spec;
-    let (picture, status_rx) = watch::channel(ShelfSnapshot::starting());
-    let (sender, orders) = mpsc::channel(1);
-    let (health, first) = Health::new(common.probation, Instant::now());
+    let (status_tx, status_rx) = watch::channel(ShelfSnapshot::starting());
+    let (command_tx, command_rx) = mpsc::channel(1);
+    let (health, first_action) = Health::new(context.probation, Instant::now());
     let (name, scrubs) = (config.name.clone(), Arc::new(ScrubState::default()));
     let supervisor = ShelfSupervisor {
         id,
-        name: format!("{}/{name}", common.node_name),
+        name: format!("{}/{name}", context.node_name),
         config: config.clone(),
         opener: ShelfOpener {
-            node: common.node,
+            node: context.node,
             id,
-            marks: Watermarks::of(common.full_percent),
-            pool: common.pool.clone(),
-            replicator: common.replicator.clone(),
-            copies: common.copies.clone(),
+            watermarks: Watermarks::from_fill_limit(context.full_percent),
+            pool: context.pool.clone(),
+            replicator: context.replicator.clone(),
+            copies: context.copies.clone(),
         },
-        conditions: standing.clone(),
-        journal: common.journal.clone(),
-        retire: common.retire.clone(),
+        conditions: conditions.clone(),
+        journal: context.journal.clone(),
+        retire: context.retire.clone(),
         health,
         history: Arc::default(),
-        status: picture,
-        commands: orders,
+        status: status_tx,
+        commands: command_rx,
         scrubs: scrubs.clone(),
     };
-    tokio::spawn(supervisor.run(first));
+    tokio::spawn(supervisor.run(first_action));
     ShelfHandle {
         name,
         id,
         config,
         status: status_rx,
-        commands: sender,
-        replacing: Semaphore::new(1),
+        commands: command_tx,
+        replacement_permit: Semaphore::new(1),
         scrubs,
-        conditions: standing.clone(),
+        conditions: conditions.clone(),
     }
 }
 
 /// Waits until every shelf has left the starting state, for at most `max_wait`.
-pub async fn await_first_open(shelves: &Shelves, within: Duration) {
+pub async fn await_first_open(shelves: &Shelves, max_wait: Duration) {
     let waits = shelves.iter().map(|shelf| async move {
         let mut status = shelf.status.clone();
         // A supervisor exits only when the process does.
         let _ = status.wait_for(|status| status.state != State::Starting).await;
     });
-    if timeout(within, join_all(waits)).await.is_err() {
+    if timeout(max_wait, join_all(waits)).await.is_err() {
         tracing::warn!("some shelves are still being opened");
     }
 }
 
 /// Waits until some shelf is in use. Returns false on timeout.
-pub async fn wait_for_any_in_use(shelves: &Shelves, within: Duration) -> bool {
-    let deadline = tokio::time::Instant::now() + within;
+pub async fn wait_for_any_in_use(shelves: &Shelves, max_wait: Duration) -> bool {
+    let deadline = tokio::time::Instant::now() + max_wait;
     while !shelves.iter().any(|shelf| shelf.is_in_use()) {
         if tokio::time::Instant::now() >= deadline {
             return false;
         }
-        tokio::time::sleep(crate::limits::WATCH_EVERY).await;
+        tokio::time::sleep(crate::limits::CALL_CHECK_INTERVAL).await;
     }
     true
 }
@@ -192,7 +192,7 @@ impl ShelfHandle {
     /// Returns the observations behind the state, one per line. For a healthy shelf, these are the misreads of the last day.
     pub fn evidence(&self) -> Vec<String> {
         let status = self.snapshot();
-        match (status.state, status.opened) {
+        match (status.state, status.open_shelf) {
             (State::Healthy, Some(shelf)) => FaultHistory::recent_misreads(&shelf).evidence(),
             _ => status.evidence,
         }
@@ -212,7 +212,7 @@ impl ShelfHandle {
     /// Returns the open shelf if it is in use.
     pub fn in_use(&self) -> Option<Shelf> {
         let status = self.status.borrow();
-        status.opened.clone().filter(|_| status.state.is_in_use())
+        status.open_shelf.clone().filter(|_| status.state.is_in_use())
     }
 
     /// Sets whether an administrator has drained the shelf. A drained shelf leads no group.
@@ -248,9 +248,9 @@ impl ShelfHandle {
     /// Tests the disk, whether or not the shelf is in use.
     pub async fn probe(&self) -> Examination {
         let (config, is_open) = (self.config.clone(), self.is_in_use());
-        let probing = spawn_blocking(move || shelf::probe(&config, is_open));
-        match timeout(PROBED_WITHIN, probing).await {
-            Ok(Ok(found)) => found,
+        let probe_task = spawn_blocking(move || shelf::probe(&config, is_open));
+        match timeout(SHELF_PROBE_TIMEOUT, probe_task).await {
+            Ok(Ok(examination)) => examination,
             _ => Examination::timed_out(),
         }
     }
@@ -260,11 +260,11 @@ impl ShelfHandle {
         Some(self.scrubs.request(&self.in_use()?).await)
     }
 
-    async fn send_command(&self, order: fn(oneshot::Sender<()>) -> SupervisorCommand) {
-        let (done, is_done) = oneshot::channel();
-        if self.commands.send(order(done)).await.is_ok() {
+    async fn send_command(&self, make_command: fn(oneshot::Sender<()>) -> SupervisorCommand) {
+        let (done_tx, done_rx) = oneshot::channel();
+        if self.commands.send(make_command(done_tx)).await.is_ok() {
             // A supervisor that has exited has nothing left to do.
-            let _ = is_done.await;
+            let _ = done_rx.await;
         }
     }
 

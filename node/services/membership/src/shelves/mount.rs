@@ -19,24 +19,24 @@ fn hint_file(config: &ShelfConfig, shelf: &str) -> PathBuf {
 
 /// Records the mount point of a shelf that was just opened. Blocks.
 pub(super) fn record_mount_point(config: &ShelfConfig) -> io::Result<()> {
-    let now = mount_point(&config.dir)?;
-    if recorded_mount_point(config, &config.name).as_ref() == Some(&now) {
+    let current = mount_point(&config.dir)?;
+    if recorded_mount_point(config, &config.name).as_ref() == Some(&current) {
         return Ok(());
     }
-    fs::write(hint_file(config, &config.name), now.as_os_str().as_bytes())
+    fs::write(hint_file(config, &config.name), current.as_os_str().as_bytes())
 }
 
 fn recorded_mount_point(config: &ShelfConfig, shelf: &str) -> Option<PathBuf> {
-    let noted = fs::read(hint_file(config, shelf))
+    let recorded = fs::read(hint_file(config, shelf))
         .ok()
         .filter(|bytes| !bytes.is_empty())?;
-    Some(OsString::from_vec(noted).into())
+    Some(OsString::from_vec(recorded).into())
 }
 
 /// Returns a warning if the disk of a shelf appears not to be mounted. `other_shelves` names shelves of this node. Blocks.
-pub(super) fn unmounted_warning(config: &ShelfConfig, others: &[String]) -> Option<String> {
+pub(super) fn unmounted_warning(config: &ShelfConfig, other_shelves: &[String]) -> Option<String> {
     let [fstab, mounts] = ["/etc/fstab", "/proc/self/mounts"].map(|file| fs::read(file).unwrap_or_default());
-    ShelfLocation::of(config, others, &fstab, &mounts)?.unmounted_warning()
+    ShelfLocation::inspect(config, other_shelves, &fstab, &mounts)?.unmounted_warning()
 }
 
 /// The file system on which a new shelf would be created.
@@ -47,58 +47,62 @@ struct ShelfLocation {
     /// The mount point of the shelf's previous disk.
     old_mount_point: Option<PathBuf>,
     /// A mount point on the shelf's path that is listed in fstab but not mounted.
-    unmounted: Option<PathBuf>,
+    unmounted_fstab_entry: Option<PathBuf>,
     is_in_memory: bool,
     /// The other shelves and the state directory, as far as they are on the same file system.
     neighbours: Vec<String>,
 }
 
 impl ShelfLocation {
-    fn of(config: &ShelfConfig, others: &[String], fstab: &[u8], mounts: &[u8]) -> Option<Self> {
-        let (now, mounts) = (mount_point(&config.dir).ok()?, mount_table(mounts));
-        let (fstab, real) = (mount_table(fstab), resolved(&config.dir));
-        let on_path = config.dir.ancestors().chain(real.ancestors());
-        let mut listed = on_path.filter(|path| fstab.contains_key(*path)).map(resolved);
-        let shelves = others
+    fn inspect(config: &ShelfConfig, other_shelves: &[String], fstab: &[u8], mounts: &[u8]) -> Option<Self> {
+        let (current_mount, mounts) = (mount_point(&config.dir).ok()?, mount_table(mounts));
+        let (fstab, real_path) = (mount_table(fstab), resolve_symlinks(&config.dir));
+        let ancestors = config.dir.ancestors().chain(real_path.ancestors());
+        let mut fstab_entries = ancestors.filter(|path| fstab.contains_key(*path)).map(resolve_symlinks);
+        let shelves = other_shelves
             .iter()
             .map(|name| (format!("shelf {name}"), recorded_mount_point(config, name)));
         let state = ("the state directory".to_owned(), mount_point(&config.state_dir).ok());
-        let neighbours = shelves.chain([state]).filter(|(_, at)| at.as_ref() == Some(&now));
+        let neighbours = shelves
+            .chain([state])
+            .filter(|(_, at)| at.as_ref() == Some(&current_mount));
         Some(Self {
             old_mount_point: recorded_mount_point(config, &config.name),
             // A bind mount may have the same device as its parent directory. In that case only the kernel's mount table reveals
             // it.
-            unmounted: listed.find(|point| is_below(point, &now) && !mounts.contains_key(point)),
-            is_in_memory: matches!(mounts.get(&now).copied(), Some(b"tmpfs" | b"ramfs")),
+            unmounted_fstab_entry: fstab_entries
+                .find(|point| is_below(point, &current_mount) && !mounts.contains_key(point)),
+            is_in_memory: matches!(mounts.get(&current_mount).copied(), Some(b"tmpfs" | b"ramfs")),
             neighbours: neighbours.map(|(name, _)| name).collect(),
-            mount_point: now,
+            mount_point: current_mount,
         })
     }
 
     fn unmounted_warning(&self) -> Option<String> {
-        let now = self.mount_point.display();
-        let instead = format!("and nothing is mounted there: the new shelf would be on the file system of {now}");
-        if let Some(point) = &self.unmounted {
-            return Some(format!("/etc/fstab has {}, {instead}", point.display()));
+        let current_mount = self.mount_point.display();
+        let consequence =
+            format!("and nothing is mounted there: the new shelf would be on the file system of {current_mount}");
+        if let Some(point) = &self.unmounted_fstab_entry {
+            return Some(format!("/etc/fstab has {}, {consequence}", point.display()));
         }
-        let place = match (&self.old_mount_point, &self.neighbours[..]) {
-            (Some(before), _) if *before == self.mount_point => return None,
-            (Some(before), _) if is_below(before, &self.mount_point) => {
-                return Some(format!("its old disk was at {}, {instead}", before.display()));
+        let location = match (&self.old_mount_point, &self.neighbours[..]) {
+            (Some(old_mount), _) if *old_mount == self.mount_point => return None,
+            (Some(old_mount), _) if is_below(old_mount, &self.mount_point) => {
+                return Some(format!("its old disk was at {}, {consequence}", old_mount.display()));
             }
             _ if self.mount_point == Path::new("/") => "on the system disk".to_owned(),
             // The node already shares this file system, so sharing is intended.
             (_, [_, _, ..]) => return None,
-            (_, [other]) => format!("on the file system of {now}, with {other}"),
-            (_, []) if self.is_in_memory => format!("in {now}, which is kept in memory"),
+            (_, [other]) => format!("on the file system of {current_mount}, with {other}"),
+            (_, []) if self.is_in_memory => format!("in {current_mount}, which is kept in memory"),
             (_, []) => return None,
         };
-        Some(format!("the new shelf would be {place}"))
+        Some(format!("the new shelf would be {location}"))
     }
 }
 
-fn is_below(path: &Path, top: &Path) -> bool {
-    path != top && path.starts_with(top)
+fn is_below(path: &Path, ancestor: &Path) -> bool {
+    path != ancestor && path.starts_with(ancestor)
 }
 
 /// Parses a file in the format of fstab(5) into the file system type of each mount point.
@@ -106,13 +110,13 @@ fn mount_table(file: &[u8]) -> BTreeMap<PathBuf, &[u8]> {
     let entries = file.split(|byte| *byte == b'\n').filter_map(|line| {
         let mut fields = line.split(u8::is_ascii_whitespace).filter(|field| !field.is_empty());
         fields.next().filter(|source| !source.starts_with(b"#"))?;
-        Some((unescaped(fields.next()?), fields.next().unwrap_or_default()))
+        Some((unescape(fields.next()?), fields.next().unwrap_or_default()))
     });
     entries.collect()
 }
 
 /// Decodes the octal escapes of an fstab field, such as `\040` for a space.
-fn unescaped(mut field: &[u8]) -> PathBuf {
+fn unescape(mut field: &[u8]) -> PathBuf {
     let mut path = Vec::new();
     while let [first, rest @ ..] = field {
         let escape = rest.split_at_checked(3).filter(|_| *first == b'\\');
@@ -126,19 +130,24 @@ fn unescaped(mut field: &[u8]) -> PathBuf {
 }
 
 /// Resolves the symbolic links in `path`. The trailing components need not exist.
-fn resolved(path: &Path) -> PathBuf {
-    let mut starts = path.ancestors();
-    let real = starts.find_map(|start| Some(start.canonicalize().ok()?.join(path.strip_prefix(start).ok()?)));
-    real.unwrap_or_else(|| path.to_owned()).components().collect()
+fn resolve_symlinks(path: &Path) -> PathBuf {
+    let mut prefixes = path.ancestors();
+    let real_path = prefixes.find_map(|prefix| Some(prefix.canonicalize().ok()?.join(path.strip_prefix(prefix).ok()?)));
+    real_path.unwrap_or_else(|| path.to_owned()).components().collect()
 }
 
 /// Returns the mount point of the file system that contains `dir`, or would contain `dir` if it existed.
 fn mount_point(dir: &Path) -> io::Result<PathBuf> {
-    let real = dir.ancestors().find_map(|path| path.canonicalize().ok());
-    let real = real.ok_or(io::ErrorKind::NotFound)?;
-    let device = real.metadata()?.dev();
-    let is_on_it = |path: &&Path| path.metadata().is_ok_and(|found| found.dev() == device);
-    Ok(real.ancestors().take_while(is_on_it).last().unwrap_or(&real).to_owned())
+    let real_path = dir.ancestors().find_map(|path| path.canonicalize().ok());
+    let real_path = real_path.ok_or(io::ErrorKind::NotFound)?;
+    let device = real_path.metadata()?.dev();
+    let is_on_device = |path: &&Path| path.metadata().is_ok_and(|metadata| metadata.dev() == device);
+    Ok(real_path
+        .ancestors()
+        .take_while(is_on_device)
+        .last()
+        .unwrap_or(&real_path)
+        .to_owned())
 }
 
 #[cfg(test)]
@@ -158,7 +167,7 @@ mod tests {
     #[test]
     fn warns_unless_file_system_is_the_old_one_dedicated_or_already_shared() {
         let state = "the state directory";
-        for (before, now, neighbours, said) in [
+        for (old_mount, current_mount, neighbours, expected) in [
             (Some("/srv/a"), "/", &[][..], Some("its old disk was at /srv/a")),
             (Some("/srv/a"), "/srv", &[state, "shelf b"], Some("its old disk")),
             (Some("/srv/a"), "/srv/a", &["shelf b"], None),
@@ -171,17 +180,21 @@ mod tests {
             (None, "/var", &[state], Some("of /var, with the state directory")),
             (None, "/data", &[state, "shelf b"], None),
         ] {
-            let place = ShelfLocation {
-                old_mount_point: before.map(PathBuf::from),
-                mount_point: now.into(),
+            let location = ShelfLocation {
+                old_mount_point: old_mount.map(PathBuf::from),
+                mount_point: current_mount.into(),
                 neighbours: neighbours.iter().map(ToString::to_string).collect(),
                 ..ShelfLocation::default()
             };
-            let doubt = place.unmounted_warning();
-            assert_eq!(doubt.is_some(), said.is_some(), "{before:?}, {now}: {doubt:?}");
+            let warning = location.unmounted_warning();
+            assert_eq!(
+                warning.is_some(),
+                expected.is_some(),
+                "{old_mount:?}, {current_mount}: {warning:?}"
+            );
             assert!(
-                doubt.unwrap_or_default().contains(said.unwrap_or_default()),
-                "{before:?}, {now}"
+                warning.unwrap_or_default().contains(expected.unwrap_or_default()),
+                "{old_mount:?}, {current_mount}"
             );
         }
     }
@@ -202,15 +215,23 @@ mod tests {
     #[test]
     fn fstab_entry_is_reported_as_unmounted_until_it_is_mounted() {
         let dir = tempfile::tempdir().unwrap();
-        let top = dir.path().canonicalize().unwrap();
-        fs::create_dir(top.join("disk 3")).unwrap();
-        std::os::unix::fs::symlink("disk 3", top.join("link")).unwrap();
-        let line = |point: &str| format!("LABEL=a\t{}/{point}  ext4 nofail 0 2\r\n", top.display());
+        let root = dir.path().canonicalize().unwrap();
+        fs::create_dir(root.join("disk 3")).unwrap();
+        std::os::unix::fs::symlink("disk 3", root.join("link")).unwrap();
+        let line = |point: &str| format!("LABEL=a\t{}/{point}  ext4 nofail 0 2\r\n", root.display());
         let unmounted = |path: &str, fstab: &str, mounts: &str| {
-            let place =
-                ShelfLocation::of(&config(&top, &top.join(path)), &[], fstab.as_bytes(), mounts.as_bytes()).unwrap();
-            assert!(place.unmounted.is_none() || place.unmounted_warning().unwrap().starts_with("/etc/fstab has"));
-            place.unmounted
+            let location = ShelfLocation::inspect(
+                &config(&root, &root.join(path)),
+                &[],
+                fstab.as_bytes(),
+                mounts.as_bytes(),
+            )
+            .unwrap();
+            assert!(
+                location.unmounted_fstab_entry.is_none()
+                    || location.unmounted_warning().unwrap().starts_with("/etc/fstab has")
+            );
+            location.unmounted_fstab_entry
         };
         let disk = line(r"disk\0403/");
         for (path, fstab) in [
@@ -219,10 +240,10 @@ mod tests {
             ("link/data", &disk),
             ("link", &line("link")),
         ] {
-            assert_eq!(unmounted(path, fstab, ""), Some(top.join("disk 3")), "{path}");
+            assert_eq!(unmounted(path, fstab, ""), Some(root.join("disk 3")), "{path}");
             assert_eq!(unmounted(path, fstab, &disk), None, "{path}");
         }
-        assert_eq!(unmounted("gone/data", &line("gone"), ""), Some(top.join("gone")));
+        assert_eq!(unmounted("gone/data", &line("gone"), ""), Some(root.join("gone")));
         assert_eq!(unmounted("disk 30", &disk, ""), None);
         for fstab in [&format!(" #{disk}"), "/dev/a / ext4\n/dev/b none swap\nbroken\na \\9\\"] {
             assert_eq!(unmounted("disk 3", fstab, ""), None, "{fstab}");
@@ -236,16 +257,16 @@ mod tests {
         for (shelf, point) in [("a", "/proc"), ("b", "/srv/b"), ("removed", "/proc")] {
             fs::write(hint_file(&config, shelf), point).unwrap();
         }
-        let doubt = |others: &[String], mounts: &[u8]| {
-            ShelfLocation::of(&config, others, b"", mounts)
+        let warning = |others: &[String], mounts: &[u8]| {
+            ShelfLocation::inspect(&config, others, b"", mounts)
                 .unwrap()
                 .unmounted_warning()
         };
         let others = ["a", "b", "unopened"].map(str::to_owned);
-        assert!(doubt(&others, b"").unwrap().ends_with("of /proc, with shelf a"));
-        assert_eq!(doubt(&others[1..], b"proc /proc proc rw 0 0"), None);
+        assert!(warning(&others, b"").unwrap().ends_with("of /proc, with shelf a"));
+        assert_eq!(warning(&others[1..], b"proc /proc proc rw 0 0"), None);
         assert!(
-            doubt(&[], b"tmpfs /proc tmpfs rw 0 0")
+            warning(&[], b"tmpfs /proc tmpfs rw 0 0")
                 .unwrap()
                 .ends_with("kept in memory")
         );

@@ -23,11 +23,11 @@ use tokio::task::{JoinError, spawn_blocking};
 use super::fault_history::FaultHistory;
 use super::health::Finding;
 use super::space::{Space, Watermarks};
-use super::{Copies, mount};
-use crate::limits::SHELF_END_WITHIN;
+use super::{StateFileCopies, mount};
+use crate::limits::SHELF_CLOSE_TIMEOUT;
 
 /// The reason shown for a shelf that awaits replacement.
-const REPLACED: &str = "what was on it is lost, and a new disk takes its place, as an administrator says";
+const REPLACEMENT_REASON: &str = "what was on it is lost, and a new disk takes its place, as an administrator says";
 
 /// Why an examined shelf is not in use.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,21 +58,21 @@ impl From<ShelfError> for OpenFailure {
 }
 
 impl From<Judgement> for OpenFailure {
-    fn from(judged: Judgement) -> Self {
-        let finding = match (judged.next, judged.verdict) {
+    fn from(judgement: Judgement) -> Self {
+        let finding = match (judgement.next_action, judgement.verdict) {
             (NextAction::GiveUp, _) => Finding::Damage,
             (_, Verdict::NoSpace) => Finding::NoSpace,
             _ => Finding::Unreachable,
         };
-        Self::new(finding, format_args!("{}: {}", judged.verdict, judged.reason))
+        Self::new(finding, format_args!("{}: {}", judgement.verdict, judgement.reason))
     }
 }
 
 /// A shelf in use.
-pub(super) struct InUse {
+pub(super) struct OpenedShelf {
     pub(super) shelf: Shelf,
     /// Describes the possible data loss that makes the shelf's replicas doubtful.
-    pub(super) doubt: Option<String>,
+    pub(super) possible_loss: Option<String>,
 }
 
 /// The dependencies needed to examine and open a shelf.
@@ -80,10 +80,10 @@ pub(super) struct InUse {
 pub(super) struct ShelfOpener {
     pub(super) node: NodeId,
     pub(super) id: ShelfId,
-    pub(super) marks: Watermarks,
+    pub(super) watermarks: Watermarks,
     pub(super) pool: SharedPool,
     pub(super) replicator: NodeReplicator,
-    pub(super) copies: Copies,
+    pub(super) copies: StateFileCopies,
 }
 
 impl ShelfOpener {
@@ -94,19 +94,25 @@ impl ShelfOpener {
         config: ShelfConfig,
         history: Arc<Mutex<FaultHistory>>,
         may_reinitialize: bool,
-    ) -> Result<InUse, OpenFailure> {
+    ) -> Result<OpenedShelf, OpenFailure> {
         let opener = self.clone();
-        let InUse { shelf, doubt } = spawn_blocking(move || opener.open(&config, &history, may_reinitialize)).await??;
+        let OpenedShelf {
+            shelf,
+            possible_loss: doubt,
+        } = spawn_blocking(move || opener.open(&config, &history, may_reinitialize)).await??;
         let doubt = match self.start_replicas(&shelf).await {
-            Ok(lost) => doubt.or(lost),
+            Ok(detected_loss) => doubt.or(detected_loss),
             Err(failure) => {
                 // All other handles will be released, because the shelf has failed or its replicas never started.
-                let _ = spawn_blocking(move || while !shelf.close(SHELF_END_WITHIN) {}).await;
+                let _ = spawn_blocking(move || while !shelf.close(SHELF_CLOSE_TIMEOUT) {}).await;
                 return Err(failure);
             }
         };
         self.replicator.mark_shelf_available(self.id);
-        Ok(InUse { shelf, doubt })
+        Ok(OpenedShelf {
+            shelf,
+            possible_loss: doubt,
+        })
     }
 
     fn open(
@@ -114,10 +120,10 @@ impl ShelfOpener {
         config: &ShelfConfig,
         history: &Mutex<FaultHistory>,
         may_reinitialize: bool,
-    ) -> Result<InUse, OpenFailure> {
+    ) -> Result<OpenedShelf, OpenFailure> {
         let lock_history = || history.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(space) = Space::of(&config.dir)
-            && self.marks.space_level(space, FreeSpaceClass::Nothing) == FreeSpaceClass::Nothing
+            && self.watermarks.space_level(space, FreeSpaceClass::Nothing) == FreeSpaceClass::Nothing
         {
             let label = ShelfLabel::new(&config.name, config.epoch);
             let error = ShelfError::new(&label, ErrorClass::Full, "open shelf", no_space_reason(space));
@@ -126,7 +132,7 @@ impl ShelfOpener {
         }
         if is_reserved(&config.dir) {
             if !may_reinitialize {
-                return Err(OpenFailure::new(Finding::Damage, REPLACED));
+                return Err(OpenFailure::new(Finding::Damage, REPLACEMENT_REASON));
             }
             let identity = ShelfIdentity {
                 cluster: config.cluster,
@@ -134,23 +140,23 @@ impl ShelfOpener {
                 shelf: self.id,
             };
             shelf::init(&config.name, &config.dir, &identity, &self.pool)?;
-            *lock_history() = FaultHistory::after_reinitialization(None, REPLACED.to_owned());
+            *lock_history() = FaultHistory::after_reinitialization(None, REPLACEMENT_REASON.to_owned());
         }
         if let Err(error) = ensure_expected_shelf(config, self.id) {
             let failure = OpenFailure::new(Finding::Unreachable, &error);
             lock_history().record(RecoveryEvent::OpenFailed(error));
             return Err(failure);
         }
-        let in_use = match open_if_intact(config, &self.pool, history)? {
-            Ok(in_use) => in_use,
-            Err(judged) if may_reinitialize && judged.next == NextAction::GiveUp => {
+        let opened = match open_if_intact(config, &self.pool, history)? {
+            Ok(opened) => opened,
+            Err(judgement) if may_reinitialize && judgement.next_action == NextAction::GiveUp => {
                 // The log records where the old database was moved.
                 shelf::renew(config, &self.pool)?;
                 // The old errors do not apply to the new database.
-                *lock_history() = FaultHistory::after_reinitialization(Some(judged.verdict), judged.reason);
+                *lock_history() = FaultHistory::after_reinitialization(Some(judgement.verdict), judgement.reason);
                 open_if_intact(config, &self.pool, history)?.map_err(OpenFailure::from)?
             }
-            Err(judged) => return Err(judged.into()),
+            Err(judgement) => return Err(judgement.into()),
         };
         if let Err(error) = mount::record_mount_point(config) {
             tracing::warn!(shelf = %config.name, %error, "failed to record the mount point of a shelf");
@@ -160,7 +166,7 @@ impl ShelfOpener {
                 tracing::warn!(%error, "failed to copy a state file of the node to a shelf");
             }
         }
-        Ok(in_use)
+        Ok(opened)
     }
 
     /// Starts the replicas of a shelf. A replica that cannot run is logged and skipped. Returns a description of the loss if
@@ -172,32 +178,32 @@ impl ShelfOpener {
             shelf: self.id,
         };
         let name = &shelf.label().name;
-        let (mut starting, mut names, mut doubtful) = (Vec::new(), Vec::new(), Vec::new());
+        let (mut specs, mut replica_ids, mut doubtful) = (Vec::new(), Vec::new(), Vec::new());
         for (state, store) in open_replica_stores(shelf).await? {
             match store {
                 Ok(store) => {
                     let (group, replica) = (store.group(), store.id());
                     let app = state_machine_for(group);
-                    let one = ReplicaSpec { store, place, app };
+                    let spec = ReplicaSpec { store, place, app };
                     if state == ReplicaState::Doubtful {
-                        doubtful.push(one);
+                        doubtful.push(spec);
                     } else {
-                        names.push((group, replica));
-                        starting.push(one);
+                        replica_ids.push((group, replica));
+                        specs.push(spec);
                     }
                 }
                 Err(error) => tracing::error!(shelf = %name, %error, "replica cannot be opened"),
             }
         }
         self.replicator.register_doubtful(doubtful).await;
-        let outcomes = self.replicator.start_replicas(starting).await;
-        let lost = outcomes.iter().find_map(|outcome| match outcome {
+        let outcomes = self.replicator.start_replicas(specs).await;
+        let detected_loss = outcomes.iter().find_map(|outcome| match outcome {
             Err(error @ StartError::LostData { .. }) => Some(format!(
                 "it lacks writes that it had acknowledged to other nodes ({error})"
             )),
             _ => None,
         });
-        for ((group, replica), outcome) in names.into_iter().zip(outcomes) {
+        for ((group, replica), outcome) in replica_ids.into_iter().zip(outcomes) {
             match outcome {
                 Ok(()) => {}
                 Err(StartError::GivenUp { .. }) => {
@@ -210,7 +216,7 @@ impl ShelfOpener {
         if let Err(error) = self.replicator.bootstrap().await {
             tracing::error!(error, "failed to bootstrap a group");
         }
-        Ok(lost)
+        Ok(detected_loss)
     }
 }
 
@@ -219,7 +225,7 @@ impl ShelfOpener {
 fn ensure_expected_shelf(config: &ShelfConfig, id: ShelfId) -> Result<(), ShelfError> {
     let label = ShelfLabel::new(&config.name, config.epoch);
     match read_identity(&label, &config.dir) {
-        Ok(found) if (found.cluster, found.node) == (config.cluster, config.node) && found.shelf != id => {
+        Ok(identity) if (identity.cluster, identity.node) == (config.cluster, config.node) && identity.shelf != id => {
             let detail = format!(
                 "{} has another shelf of this node: is the right disk mounted?",
                 config.dir.display()
@@ -235,44 +241,52 @@ fn open_if_intact(
     config: &ShelfConfig,
     pool: &SharedPool,
     history: &Mutex<FaultHistory>,
-) -> Result<Result<InUse, Judgement>, ShelfError> {
+) -> Result<Result<OpenedShelf, Judgement>, ShelfError> {
     // Never hold this lock during disk I/O: status requests must not wait for the disk.
     let history = || history.lock().unwrap_or_else(PoisonError::into_inner);
-    if history().has_trials() && is_ours(config) {
-        let found = examine(config);
-        let judged = history().record(RecoveryEvent::Examined(found));
-        if judged.next != NextAction::Open {
-            return Ok(Err(judged));
+    if history().has_recovery_events() && may_hold_own_shelf(config) {
+        let examination = examine(config);
+        let judgement = history().record(RecoveryEvent::Examined(examination));
+        if judgement.next_action != NextAction::Open {
+            return Ok(Err(judgement));
         }
     }
-    let (shelf, trial) = match shelf::open(config, pool) {
+    let (shelf, event) = match shelf::open(config, pool) {
         Ok(OpenOutcome::Trusted(shelf, verdict)) => (Some(shelf), RecoveryEvent::Opened(verdict)),
         Ok(OpenOutcome::Doubtful(doubtful)) => {
-            let judged = history().record(RecoveryEvent::Opened(doubtful.verdict()));
+            let judgement = history().record(RecoveryEvent::Opened(doubtful.verdict()));
             let shelf = doubtful.mark_replicas_doubtful()?;
             let replicas = shelf.replicas()?;
             let mut states = replicas.iter().map(|replica| replica.state);
             // A new shelf that replaces a lost one has no doubtful replicas.
             let doubt = states
                 .any(|state| state == ReplicaState::Doubtful)
-                .then_some(judged.reason);
-            return Ok(Ok(InUse { shelf, doubt }));
+                .then_some(judgement.reason);
+            return Ok(Ok(OpenedShelf {
+                shelf,
+                possible_loss: doubt,
+            }));
         }
         Err(error) => (None, RecoveryEvent::OpenFailed(error)),
     };
-    let judged = history().record(trial);
-    let shelf = shelf.filter(|_| judged.next == NextAction::Use);
-    Ok(shelf.map(|shelf| InUse { shelf, doubt: None }).ok_or(judged))
+    let judgement = history().record(event);
+    let shelf = shelf.filter(|_| judgement.next_action == NextAction::Use);
+    Ok(shelf
+        .map(|shelf| OpenedShelf {
+            shelf,
+            possible_loss: None,
+        })
+        .ok_or(judgement))
 }
 
 /// Whether the directory may hold a shelf of this node. An examination writes a file, so it must skip a bare mount point and a
 /// shelf written by a newer release. Opening the shelf reports those faults.
-fn is_ours(config: &ShelfConfig) -> bool {
+fn may_hold_own_shelf(config: &ShelfConfig) -> bool {
     let label = ShelfLabel::new(&config.name, config.epoch);
-    let found = read_identity(&label, &config.dir).and_then(|found| Ok((found, read_level(&label, &config.dir)?)));
-    match found {
-        Ok((found, mark)) => {
-            found.cluster == config.cluster && found.node == config.node && mark.level <= config.max_level
+    let stored = read_identity(&label, &config.dir).and_then(|stored| Ok((stored, read_level(&label, &config.dir)?)));
+    match stored {
+        Ok((stored, level_marker)) => {
+            stored.cluster == config.cluster && stored.node == config.node && level_marker.level <= config.max_level
         }
         Err(error) => !matches!(error.class(), ErrorClass::Refused | ErrorClass::Newer),
     }
@@ -297,8 +311,8 @@ async fn open_replica_stores(
 ) -> Result<Vec<(ReplicaState, Result<ReplicaStore, ShelfError>)>, ShelfError> {
     let shelf_clone = shelf.clone();
     let listing = shelf.run_io(move || {
-        let all = shelf_clone.replicas()?.into_iter();
-        let unretired = all.filter(|replica| replica.state != ReplicaState::Retired);
+        let replicas = shelf_clone.replicas()?.into_iter();
+        let unretired = replicas.filter(|replica| replica.state != ReplicaState::Retired);
         Ok(unretired
             .map(|replica| (replica.state, shelf_clone.replica(replica.id)))
             .collect())

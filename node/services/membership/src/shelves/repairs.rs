@@ -6,15 +6,15 @@
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-use crate::limits::MENDS_TOLD_EVERY;
+use crate::limits::REPAIR_REPORT_INTERVAL;
 
 /// Watches [`shelf::Shelf::repaired_in_use`] until the shelf is dropped, and reports the number of newly repaired pieces.
 pub(super) async fn run(mut repaired: watch::Receiver<u64>, report: impl Fn(u64) + Send) {
     let mut reported = 0;
-    while let Ok(all) = repaired.wait_for(|all| *all > reported).await.map(|all| *all) {
-        report(all - reported);
-        reported = all;
-        sleep(MENDS_TOLD_EVERY).await;
+    while let Ok(total) = repaired.wait_for(|total| *total > reported).await.map(|total| *total) {
+        report(total - reported);
+        reported = total;
+        sleep(REPAIR_REPORT_INTERVAL).await;
     }
 }
 
@@ -27,15 +27,15 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn later_repairs_are_reported_together_even_after_the_shelf_closes() {
-        let ((count, mended), (sender, mut told)) = (watch::channel(1), mpsc::unbounded_channel());
-        let began = Instant::now();
-        tokio::spawn(run(mended, move |pieces| {
+        let ((count, repaired), (sender, mut reports)) = (watch::channel(1), mpsc::unbounded_channel());
+        let start = Instant::now();
+        tokio::spawn(run(repaired, move |pieces| {
             sender.send((pieces, Instant::now())).unwrap()
         }));
-        assert_eq!(told.recv().await, Some((1, began)));
+        assert_eq!(reports.recv().await, Some((1, start)));
         count.send_replace(4);
         drop(count);
-        assert_eq!(told.recv().await, Some((3, began + MENDS_TOLD_EVERY)));
-        assert_eq!(told.recv().await, None);
+        assert_eq!(reports.recv().await, Some((3, start + REPAIR_REPORT_INTERVAL)));
+        assert_eq!(reports.recv().await, None);
     }
 }

@@ -21,15 +21,15 @@ impl ShelfHandle {
     /// # Errors
     /// When the directory is not empty or not writable, or no disk seems to be mounted and that risk is not accepted.
     pub async fn prepare_replacement(&self, accept_risk: bool) -> anyhow::Result<Option<Replacement<'_>>> {
-        let _turn = self.replacing.acquire().await?;
+        let permit = self.replacement_permit.acquire().await?;
         let config = self.config.clone();
-        let checking = spawn_blocking(move || match shelf::is_reserved(&config.dir) {
+        let check_task = spawn_blocking(move || match shelf::is_reserved(&config.dir) {
             true => Ok(false),
             false => check(&config, &[], accept_risk).map(|()| true),
         });
-        Ok(checking.await??.then_some(Replacement {
+        Ok(check_task.await??.then_some(Replacement {
             shelf: self,
-            _permit: _turn,
+            _permit: permit,
         }))
     }
 }
@@ -44,14 +44,15 @@ impl Replacement<'_> {
 
 /// Checks whether a new shelf may be created in this directory. The new shelf should not share a file system with
 /// `other_shelves`.
-pub(super) fn check(config: &ShelfConfig, others: &[String], accept_risk: bool) -> anyhow::Result<()> {
+pub(super) fn check(config: &ShelfConfig, other_shelves: &[String], accept_risk: bool) -> anyhow::Result<()> {
     let ShelfConfig { name, dir, .. } = config;
     shelf::check_reservable(&ShelfLabel::new(name, 0), dir)?;
-    if let Some(doubt) = mount::unmounted_warning(config, others).filter(|_| !accept_risk) {
+    if let Some(warning) = mount::unmounted_warning(config, other_shelves).filter(|_| !accept_risk) {
         bail!(
-            "shelf {name}: {doubt}; is its disk mounted? Nothing was changed. To make it there anyway, add --accept-risk"
+            "shelf {name}: {warning}; is its disk mounted? Nothing was changed. To make it there anyway, add --accept-risk"
         );
     }
-    let written = dir.parent().filter(|_| !dir.exists()).unwrap_or(dir);
-    access(written, AccessFlags::W_OK).with_context(|| format!("the node cannot write to {}", written.display()))
+    let writable_dir = dir.parent().filter(|_| !dir.exists()).unwrap_or(dir);
+    access(writable_dir, AccessFlags::W_OK)
+        .with_context(|| format!("the node cannot write to {}", writable_dir.display()))
 }

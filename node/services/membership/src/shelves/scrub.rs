@@ -15,13 +15,15 @@ use tokio::sync::Notify;
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
-use crate::limits::{MEND_WITHIN, SCRUB_BYTES_PER_SECOND, SCRUB_EVERY, SCRUB_LOOK_EVERY, SCRUB_RESUMED_AFTER};
+use crate::limits::{
+    PIECE_REPAIR_TIMEOUT, SCRUB_BYTES_PER_SECOND, SCRUB_CHECK_INTERVAL, SCRUB_INTERVAL, SCRUB_RESUME_DELAY,
+};
 
 /// The scrub state of a shelf. The state is retained when the shelf is reopened.
 #[derive(Default)]
 pub(super) struct ScrubState {
     /// Wakes the scrub task.
-    requested: Notify,
+    wakeup: Notify,
     /// When the last complete scrub ended, in milliseconds since 1970; 0 if unknown.
     ended_ms: AtomicU64,
 }
@@ -31,7 +33,7 @@ impl ScrubState {
     pub(super) async fn request(&self, shelf: &Shelf) -> Result<(), ShelfError> {
         let shelf_clone = shelf.clone();
         shelf.run_io(move || shelf_clone.request_scrub()).await?;
-        self.requested.notify_one();
+        self.wakeup.notify_one();
         Ok(())
     }
 
@@ -41,8 +43,8 @@ impl ScrubState {
     }
 
     fn record_completion(&self, report: &ScrubReport) {
-        let since = report.ended.duration_since(UNIX_EPOCH).unwrap_or_default();
-        let ms = u64::try_from(since.as_millis()).unwrap_or(u64::MAX);
+        let since_epoch = report.ended.duration_since(UNIX_EPOCH).unwrap_or_default();
+        let ms = u64::try_from(since_epoch.as_millis()).unwrap_or(u64::MAX);
         self.ended_ms.store(ms, Ordering::Relaxed);
     }
 }
@@ -59,16 +61,16 @@ pub(super) async fn run(
         scrubs.record_completion(&last);
     }
     // Resume an interrupted scrub soon. Delay a new scrub, because a node is busy right after startup.
-    let mut pause = SCRUB_RESUMED_AFTER;
+    let mut pause = SCRUB_RESUME_DELAY;
     loop {
         let may_begin = tokio::select! {
             // Check for failure first, or this task would consume a wakeup meant for the next open.
             biased;
             _ = shelf.failed() => return,
-            () = scrubs.requested.notified() => false,
-            () = sleep(pause) => pause == SCRUB_LOOK_EVERY,
+            () = scrubs.wakeup.notified() => false,
+            () = sleep(pause) => pause == SCRUB_CHECK_INTERVAL,
         };
-        pause = SCRUB_LOOK_EVERY;
+        pause = SCRUB_CHECK_INTERVAL;
         let shelf_clone = shelf.clone();
         let should_scrub = move || Ok(shelf_clone.is_scrub_in_progress()? || (may_begin && is_due(&shelf_clone)?));
         match shelf.run_io(should_scrub).await {
@@ -90,7 +92,7 @@ pub(super) async fn run(
 
 fn is_due(shelf: &Shelf) -> Result<bool, ShelfError> {
     let last = shelf.last_scrub()?;
-    let is_recent = last.is_some_and(|last| last.ended.elapsed().is_ok_and(|age| age < SCRUB_EVERY));
+    let is_recent = last.is_some_and(|last| last.ended.elapsed().is_ok_and(|age| age < SCRUB_INTERVAL));
     Ok(!is_recent)
 }
 
@@ -98,14 +100,14 @@ async fn scrub(shelf: &Shelf, replicator: &NodeReplicator) -> Result<ScrubReport
     let shelf_clone = shelf.clone();
     let mut scrub = run_blocking(shelf, move || shelf_clone.scrub(SCRUB_BYTES_PER_SECOND)).await?;
     loop {
-        let step = move || scrub.step().map(|scrubbed| (scrub, scrubbed));
-        let scrubbed;
-        (scrub, scrubbed) = run_blocking(shelf, step).await?;
-        let found = match scrubbed {
-            ScrubStep::Page(found) => found,
+        let step = move || scrub.step().map(|outcome| (scrub, outcome));
+        let outcome;
+        (scrub, outcome) = run_blocking(shelf, step).await?;
+        let damaged_pieces = match outcome {
+            ScrubStep::Page(damaged_pieces) => damaged_pieces,
             ScrubStep::Finished(report) => return Ok(report),
         };
-        for piece in found {
+        for piece in damaged_pieces {
             if repair_piece(shelf, replicator, piece).await {
                 scrub.record_repair();
             }
@@ -118,14 +120,16 @@ pub(super) async fn run_blocking<T: Send + 'static>(
     shelf: &Shelf,
     call: impl FnOnce() -> Result<T, ShelfError> + Send + 'static,
 ) -> Result<T, ShelfError> {
-    let failed = |error| ShelfError::new(shelf.label(), ErrorClass::Bug, "run background work", error);
-    spawn_blocking(call).await.unwrap_or_else(|error| Err(failed(error)))
+    let join_error = |error| ShelfError::new(shelf.label(), ErrorClass::Bug, "run background work", error);
+    spawn_blocking(call)
+        .await
+        .unwrap_or_else(|error| Err(join_error(error)))
 }
 
 /// Replaces a damaged piece with a good copy. Returns whether that succeeded.
 pub(super) async fn repair_piece(shelf: &Shelf, replicator: &NodeReplicator, piece: DamagedPiece) -> bool {
     let DamagedPiece { replica, index } = piece;
-    let repaired = replicator.repair_piece(replica, index, MEND_WITHIN).await;
+    let repaired = replicator.repair_piece(replica, index, PIECE_REPAIR_TIMEOUT).await;
     if let Err(error) = &repaired {
         let shelf = &shelf.label().name;
         tracing::error!(%shelf, %replica, %index, %error, "failed to repair a damaged piece of a body: no good copy is available");
@@ -163,13 +167,13 @@ mod tests {
             clock: Arc::new(SystemClock),
             max_level: Level::MAX_SUPPORTED,
         });
-        let (sender, told) = mpsc::unbounded_channel();
-        let tell = move |report: &ScrubReport| {
+        let (sender, reports) = mpsc::unbounded_channel();
+        let send_report = move |report: &ScrubReport| {
             // Not every test waits for the report.
             let _ = sender.send(*report);
         };
-        tokio::spawn(run(shelf.clone(), replicator, scrubs.clone(), tell));
-        told
+        tokio::spawn(run(shelf.clone(), replicator, scrubs.clone(), send_report));
+        reports
     }
 
     #[tokio::test]
@@ -178,17 +182,17 @@ mod tests {
         for _ in 0..20 {
             let (disk, scrubs) = (MemDisk::new("a"), Arc::default());
             let failed = open(&disk);
-            let mut told = spawn_scrubber(&failed, &scrubs);
+            let mut reports = spawn_scrubber(&failed, &scrubs);
             // After one scrub the task waits for the next request.
             scrubs.request(&failed).await.unwrap();
-            assert!(told.recv().await.is_some() && scrubs.ended_ms().is_some());
+            assert!(reports.recv().await.is_some() && scrubs.ended_ms().is_some());
             failed.fail(ErrorClass::Link, "it was away for a moment");
             let shelf = open(&disk);
-            let mut told = spawn_scrubber(&shelf, &scrubs);
+            let mut reports = spawn_scrubber(&shelf, &scrubs);
             // No task runs in between, so the task of the failed shelf sees both wakeups.
             shelf.request_scrub().unwrap();
-            scrubs.requested.notify_one();
-            let report = timeout(SCRUB_RESUMED_AFTER / 2, told.recv()).await;
+            scrubs.wakeup.notify_one();
+            let report = timeout(SCRUB_RESUME_DELAY / 2, reports.recv()).await;
             assert!(report.expect("somebody does it").is_some());
         }
     }
@@ -196,14 +200,14 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn interrupted_scrub_resumes_before_the_weekly_one() {
         let disk = MemDisk::new("a");
-        let before = open(&disk);
-        let mut whole = before.scrub(u64::MAX).unwrap();
-        while let ScrubStep::Page(_) = whole.step().unwrap() {}
-        before.request_scrub().unwrap();
-        assert!(before.close(Duration::from_secs(60)));
-        let began = Instant::now();
-        let mut told = spawn_scrubber(&open(&disk), &Arc::default());
-        assert!(told.recv().await.is_some());
-        assert!(began.elapsed() < SCRUB_LOOK_EVERY, "{:?}", began.elapsed());
+        let first_open = open(&disk);
+        let mut full_scrub = first_open.scrub(u64::MAX).unwrap();
+        while let ScrubStep::Page(_) = full_scrub.step().unwrap() {}
+        first_open.request_scrub().unwrap();
+        assert!(first_open.close(Duration::from_secs(60)));
+        let start = Instant::now();
+        let mut reports = spawn_scrubber(&open(&disk), &Arc::default());
+        assert!(reports.recv().await.is_some());
+        assert!(start.elapsed() < SCRUB_CHECK_INTERVAL, "{:?}", start.elapsed());
     }
 }

@@ -10,27 +10,27 @@ use tokio::task::spawn_blocking;
 
 use super::condition::ShelfConditions;
 use super::supervisor::SupervisorCommand;
-use super::{Common, ShelfHandle, ShelfSpec, replace};
+use super::{ShelfContext, ShelfHandle, ShelfSpec, replace};
 
 /// The shelves of this node.
 pub struct Shelves {
-    common: Common,
+    context: ShelfContext,
     conditions: Arc<ShelfConditions>,
     handles: watch::Sender<Vec<Arc<ShelfHandle>>>,
     /// The shelves that the cluster expects on this node.
-    wanted: Mutex<BTreeSet<ShelfId>>,
+    expected_ids: Mutex<BTreeSet<ShelfId>>,
     /// Has a single permit, which is held while a shelf is being created.
     create_permit: Arc<Semaphore>,
 }
 
 impl Shelves {
     /// Creates an empty set.
-    pub fn new(common: Common) -> Self {
+    pub fn new(common: ShelfContext) -> Self {
         Self {
             conditions: Arc::new(ShelfConditions::new(common.replicator.clone())),
-            common,
+            context: common,
             handles: watch::Sender::default(),
-            wanted: Mutex::default(),
+            expected_ids: Mutex::default(),
             create_permit: Arc::new(Semaphore::new(1)),
         }
     }
@@ -50,8 +50,12 @@ impl Shelves {
         self.handles.send_if_modified(|handles| {
             let is_new = handles.iter().all(|other| other.id != shelf.id);
             if is_new {
-                self.common.pool.resize(handles.len() + 1);
-                handles.push(Arc::new(super::spawn_supervisor(shelf, &self.common, &self.conditions)));
+                self.context.pool.resize(handles.len() + 1);
+                handles.push(Arc::new(super::spawn_supervisor(
+                    shelf,
+                    &self.context,
+                    &self.conditions,
+                )));
             }
             is_new
         });
@@ -59,10 +63,10 @@ impl Shelves {
 
     /// Closes the shelves that are not in `wanted`, without deleting their files. A wanted shelf counts as unavailable until it
     /// is added.
-    pub(crate) async fn set_wanted(&self, wanted: &BTreeSet<ShelfId>) {
-        let replicator = &self.common.replicator;
-        let mut before = std::mem::replace(
-            &mut *self.wanted.lock().unwrap_or_else(PoisonError::into_inner),
+    pub(crate) async fn set_expected(&self, wanted: &BTreeSet<ShelfId>) {
+        let replicator = &self.context.replicator;
+        let mut previous_ids = std::mem::replace(
+            &mut *self.expected_ids.lock().unwrap_or_else(PoisonError::into_inner),
             wanted.clone(),
         );
         let present: BTreeSet<ShelfId> = self.iter().map(|shelf| shelf.id).collect();
@@ -76,8 +80,8 @@ impl Shelves {
                 .send_modify(|present| present.retain(|other| other.id != shelf.id));
             tracing::info!(shelf = %shelf.name, "closed a removed shelf");
         }
-        before.extend(present);
-        for shelf in before.difference(wanted) {
+        previous_ids.extend(present);
+        for shelf in previous_ids.difference(wanted) {
             self.conditions.forget(*shelf);
             replicator.mark_shelf_available(*shelf);
         }
@@ -90,18 +94,18 @@ impl Shelves {
     pub async fn create(&self, config: ShelfConfig, accept_risk: bool) -> anyhow::Result<ShelfId> {
         let (permit, pool) = (
             self.create_permit.clone().acquire_owned().await?,
-            self.common.pool.clone(),
+            self.context.pool.clone(),
         );
-        let others = Vec::from_iter(self.iter().map(|shelf| shelf.name.clone()));
-        let make = move || {
+        let other_shelves = Vec::from_iter(self.iter().map(|shelf| shelf.name.clone()));
+        let create_shelf = move || {
             let _permit = permit;
             let (label, cluster, node) = (ShelfLabel::new(&config.name, 0), config.cluster, config.node);
-            if let Ok(found) = shelf::read_identity(&label, &config.dir)
-                && (found.cluster, found.node) == (cluster, node)
+            if let Ok(identity) = shelf::read_identity(&label, &config.dir)
+                && (identity.cluster, identity.node) == (cluster, node)
             {
-                return Ok(found.shelf);
+                return Ok(identity.shelf);
             }
-            replace::check(&config, &others, accept_risk)?;
+            replace::check(&config, &other_shelves, accept_risk)?;
             let shelf = ShelfId(rand::random());
             shelf::reserve(&label, &config.dir)?;
             shelf::init(
@@ -112,6 +116,6 @@ impl Shelves {
             )?;
             Ok(shelf)
         };
-        spawn_blocking(make).await?
+        spawn_blocking(create_shelf).await?
     }
 }

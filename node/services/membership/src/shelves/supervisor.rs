@@ -15,7 +15,7 @@ use mail_model::ShelfId;
 use node_base::clock::now_ms;
 use node_base::events::Journal;
 use replication::FreeSpaceClass;
-use shelf::limits::MENDED_PER_DAY_MAX;
+use shelf::limits::REPAIRS_PER_DAY_MAX;
 use shelf::{ErrorClass, Incident, RecoveryEvent, ScrubReport, Shelf, ShelfConfig, Verdict};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::{JoinHandle, spawn_blocking};
@@ -25,17 +25,17 @@ use super::calls::{CallLatency, CallMonitor};
 use super::condition::ShelfConditions;
 use super::fault_history::FaultHistory;
 use super::health::{Action, Event, Health, State};
-use super::opener::{InUse, OpenFailure, ShelfOpener, no_space_reason};
+use super::opener::{OpenFailure, OpenedShelf, ShelfOpener, no_space_reason};
 use super::scrub::{self, ScrubState};
 use super::space::Space;
 use super::{RetireFn, access, garbage, messages, repairs};
 use crate::limits::{
-    SHELF_END_WITHIN, SHELF_OPEN_TIMEOUT, SLOW_AFTER, SLOW_CALLS_FOR, SLOW_CALLS_MAX, SPACE_EVERY,
-    SPACE_UNANSWERED_MAX, WATCH_EVERY,
+    CALL_CHECK_INTERVAL, SHELF_CLOSE_TIMEOUT, SHELF_OPEN_TIMEOUT, SLOW_CALL_THRESHOLD, SLOW_CALLS_MAX,
+    SLOW_CALLS_WINDOW, SPACE_CHECK_FAILURES_MAX, SPACE_CHECK_INTERVAL,
 };
 
 /// Separates, in a status text, the description of the damage from the reason why the shelf is not reinitialized.
-const REINIT_BLOCKED: &str = "; it does not begin anew yet: ";
+const REINIT_BLOCKED_SEPARATOR: &str = "; it does not begin anew yet: ";
 
 /// The published status of a shelf.
 #[derive(Clone)]
@@ -51,15 +51,15 @@ pub struct ShelfSnapshot {
     /// The verdict drawn from the evidence.
     pub(super) verdict: Option<Verdict>,
     /// Describes the data loss found when the shelf was last opened. The replicas that the shelf had at that time are doubtful.
-    pub doubt: Option<String>,
+    pub possible_loss: Option<String>,
     /// When the probation of a suspect shelf ends, if there is no further incident.
-    pub(crate) trusted_at: Option<Instant>,
+    pub(crate) probation_end: Option<Instant>,
     /// The size and usage of the shelf's file system, if known.
     pub space: Option<Space>,
     /// How scarce free space is on the shelf.
     pub space_level: FreeSpaceClass,
     /// The handle from the last time the shelf was opened. The shelf may have failed since.
-    pub(super) opened: Option<Shelf>,
+    pub(super) open_shelf: Option<Shelf>,
 }
 
 /// A command to a shelf's supervisor.
@@ -75,18 +75,18 @@ pub(super) enum SupervisorCommand {
 /// The result of a completed action.
 enum ActionResult {
     Released,
-    Examined(Result<InUse, OpenFailure>),
-    GivenUp(Result<(), String>),
+    Examined(Result<OpenedShelf, OpenFailure>),
+    RetireFinished(Result<(), String>),
 }
 
 /// An input that wakes the supervisor.
 enum SupervisorInput {
-    Done(ActionResult),
+    ActionFinished(ActionResult),
     Space(Option<Space>),
     Misread(Vec<Incident>),
     Command(SupervisorCommand),
     /// All command senders have been dropped.
-    Abandoned,
+    CommandChannelClosed,
     Tick,
 }
 
@@ -115,11 +115,11 @@ impl ShelfSnapshot {
             reason: String::new(),
             evidence: Vec::new(),
             verdict: None,
-            doubt: None,
-            trusted_at: None,
+            possible_loss: None,
+            probation_end: None,
             space: None,
             space_level: FreeSpaceClass::Enough,
-            opened: None,
+            open_shelf: None,
         }
     }
 }
@@ -128,47 +128,47 @@ impl ShelfSnapshot {
 struct LoopState {
     current_action: Option<JoinHandle<ActionResult>>,
     /// When the current action began.
-    began: Instant,
-    calls: CallMonitor,
+    action_started_at: Instant,
+    call_monitor: CallMonitor,
     /// The number of the last misread seen since the shelf was opened.
     last_misread: u64,
-    space: mpsc::Receiver<Option<Space>>,
+    space_updates: mpsc::Receiver<Option<Space>>,
     /// The number of consecutive failed free space checks.
     failed_space_checks: u32,
 }
 
 impl ShelfSupervisor {
     /// Manages the shelf until the shutdown command arrives, starting with `first_action`.
-    pub(super) async fn run(mut self, first: Action) {
+    pub(super) async fn run(mut self, first_action: Action) {
         let mut state = LoopState {
-            current_action: Some(self.start_action(first)),
-            began: Instant::now(),
-            calls: CallMonitor::new(Instant::now()),
+            current_action: Some(self.start_action(first_action)),
+            action_started_at: Instant::now(),
+            call_monitor: CallMonitor::new(Instant::now()),
             last_misread: 0,
-            space: watch_space(&self.config),
+            space_updates: watch_space(&self.config),
             failed_space_checks: 0,
         };
-        let mut ticker = interval(WATCH_EVERY);
+        let mut ticker = interval(CALL_CHECK_INTERVAL);
         ticker.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
-            let in_use = self.in_use();
+            let open_shelf = self.in_use();
             let input = tokio::select! {
-                done = wait_for_action(&mut state.current_action) => SupervisorInput::Done(done),
-                order = self.commands.recv() => order.map_or(SupervisorInput::Abandoned, SupervisorInput::Command),
-                Some(space) = state.space.recv() => SupervisorInput::Space(space),
-                incidents = misreads(in_use, state.last_misread) => SupervisorInput::Misread(incidents),
+                completion = wait_for_action(&mut state.current_action) => SupervisorInput::ActionFinished(completion),
+                command = self.commands.recv() => command.map_or(SupervisorInput::CommandChannelClosed, SupervisorInput::Command),
+                Some(space) = state.space_updates.recv() => SupervisorInput::Space(space),
+                incidents = wait_for_misreads(open_shelf, state.last_misread) => SupervisorInput::Misread(incidents),
                 _ = ticker.tick() => SupervisorInput::Tick,
             };
             let (event, reason) = match input {
-                SupervisorInput::Done(done) => {
+                SupervisorInput::ActionFinished(completion) => {
                     state.last_misread = 0;
-                    self.finish_action(done)
+                    self.finish_action(completion)
                 }
                 SupervisorInput::Space(space) => {
                     state.failed_space_checks = space.map_or(state.failed_space_checks + 1, |_| 0);
                     if let Some(shelf) = self
                         .in_use()
-                        .filter(|_| state.failed_space_checks >= SPACE_UNANSWERED_MAX)
+                        .filter(|_| state.failed_space_checks >= SPACE_CHECK_FAILURES_MAX)
                     {
                         // Fail the shelf, so that it receives no more requests.
                         shelf.fail(ErrorClass::Link, "the free space query on its file system failed");
@@ -181,21 +181,21 @@ impl ShelfSupervisor {
                     let reason = incidents.last().map(|last| format!("it misreads: {}", last.error));
                     let reason = reason.unwrap_or_default();
                     if let Some(shelf) = self.in_use() {
-                        self.lock_history().set_misread(shelf.incidents());
+                        self.lock_history().set_misreads(shelf.incidents());
                     }
                     for _ in 1..incidents.len() {
                         self.step(Event::Misread, reason.clone());
                     }
                     (Event::Misread, reason)
                 }
-                SupervisorInput::Command(SupervisorCommand::Shutdown(done)) => {
+                SupervisorInput::Command(SupervisorCommand::Shutdown(completion)) => {
                     self.shut_down(state.current_action).await;
                     // The caller may have stopped waiting.
-                    let _ = done.send(());
+                    let _ = completion.send(());
                     return;
                 }
-                SupervisorInput::Command(SupervisorCommand::Examine(begun)) => {
-                    let _ = begun.send(());
+                SupervisorInput::Command(SupervisorCommand::Examine(ack)) => {
+                    let _ = ack.send(());
                     // An administrator has attended to the shelf, so clear its history. Otherwise old errors would permanently
                     // keep closed a shelf that may not be reinitialized.
                     if self.in_use().is_none() && !self.health.may_reinitialize() {
@@ -203,17 +203,17 @@ impl ShelfSupervisor {
                     }
                     (Event::ExamineRequested, String::new())
                 }
-                SupervisorInput::Command(SupervisorCommand::Trust(done)) => {
+                SupervisorInput::Command(SupervisorCommand::Trust(completion)) => {
                     self.trust();
-                    let _ = done.send(());
+                    let _ = completion.send(());
                     continue;
                 }
-                SupervisorInput::Abandoned => return self.shut_down(state.current_action).await,
-                SupervisorInput::Tick if self.is_overdue(state.began) => self.time_out(),
-                SupervisorInput::Tick => self.check_periodically(&mut state.calls),
+                SupervisorInput::CommandChannelClosed => return self.shut_down(state.current_action).await,
+                SupervisorInput::Tick if self.is_open_overdue(state.action_started_at) => self.report_open_timeout(),
+                SupervisorInput::Tick => self.check_periodically(&mut state.call_monitor),
             };
             if let Some(action) = self.step(event, reason) {
-                (state.current_action, state.began) = (Some(self.start_action(action)), Instant::now());
+                (state.current_action, state.action_started_at) = (Some(self.start_action(action)), Instant::now());
             }
         }
     }
@@ -221,41 +221,41 @@ impl ShelfSupervisor {
     /// Passes an event to the state machine, and publishes any change.
     fn step(&mut self, event: Event, reason: String) -> Option<Action> {
         let action = self.health.step(event, Instant::now());
-        let before = self.status.borrow().clone();
-        let (state, trusted_at) = (self.health.state(), self.health.trusted_at());
-        if state == State::Healthy && before.state != state {
+        let previous = self.status.borrow().clone();
+        let (state, trusted_at) = (self.health.state(), self.health.probation_end());
+        if state == State::Healthy && previous.state != state {
             self.lock_history().reset(SystemTime::now());
         }
-        if state != before.state {
+        if state != previous.state {
             let verdict = self.lock_history().verdict();
-            let now = ShelfSnapshot {
+            let snapshot = ShelfSnapshot {
                 state,
                 since_ms: now_ms(),
                 reason,
                 evidence: self.lock_history().evidence(),
                 verdict,
-                trusted_at,
-                ..before.clone()
+                probation_end: trusted_at,
+                ..previous.clone()
             };
-            self.conditions.update(self.id, state, now.space_level);
+            self.conditions.update(self.id, state, snapshot.space_level);
             let journal_event = match event {
-                Event::Trusted => Some(messages::trust_event(&self.name)),
-                _ => messages::state_change_event(&self.name, before.state, &now, Instant::now()),
+                Event::TrustRequested => Some(messages::trust_event(&self.name)),
+                _ => messages::state_change_event(&self.name, previous.state, &snapshot, Instant::now()),
             };
             if let Some((kind, text)) = journal_event {
-                let evidence = now.evidence.clone();
+                let evidence = snapshot.evidence.clone();
                 self.journal
                     .record_with_evidence(kind, Subject::Shelf(self.id), text, evidence);
             }
-            self.status.send_replace(now);
+            self.status.send_replace(snapshot);
         } else if state != State::Healthy
-            && (trusted_at != before.trusted_at || (!reason.is_empty() && reason != before.reason))
+            && (trusted_at != previous.probation_end || (!reason.is_empty() && reason != previous.reason))
         {
             // A healthy shelf publishes no evidence: good disks misread occasionally, and recent misreads are shown on request.
             let evidence = self.lock_history().evidence();
             let verdict = self.lock_history().verdict();
             self.status.send_modify(|status| {
-                (status.trusted_at, status.evidence, status.verdict) = (trusted_at, evidence, verdict);
+                (status.probation_end, status.evidence, status.verdict) = (trusted_at, evidence, verdict);
                 if !reason.is_empty() {
                     status.reason = reason;
                 }
@@ -269,7 +269,7 @@ impl ShelfSupervisor {
         if let Some(shelf) = self.in_use().filter(|_| self.health.state() == State::Suspect) {
             // Otherwise today's repaired pieces would start the next probation at once.
             shelf.reset_repaired();
-            self.step(Event::Trusted, String::new());
+            self.step(Event::TrustRequested, String::new());
         }
     }
 
@@ -280,15 +280,15 @@ impl ShelfSupervisor {
     /// Returns the open shelf, if it is in use.
     fn in_use(&self) -> Option<Shelf> {
         let status = self.status.borrow();
-        status.opened.clone().filter(|_| status.state.is_in_use())
+        status.open_shelf.clone().filter(|_| status.state.is_in_use())
     }
 
     fn start_action(&mut self, action: Action) -> JoinHandle<ActionResult> {
         match action {
             Action::Release => {
-                let opened = self.status.borrow().opened.clone();
+                let opened = self.status.borrow().open_shelf.clone();
                 // Wait without a timeout: the shelf must not be reopened before it is closed.
-                let release = move || while opened.as_ref().is_some_and(|shelf| !shelf.close(SHELF_END_WITHIN)) {};
+                let release = move || while opened.as_ref().is_some_and(|shelf| !shelf.close(SHELF_CLOSE_TIMEOUT)) {};
                 tokio::spawn(async move {
                     // If this task panics, the database itself still refuses to be opened twice.
                     let _ = spawn_blocking(release).await;
@@ -298,39 +298,42 @@ impl ShelfSupervisor {
             Action::Examine => {
                 self.config.epoch += 1;
                 let may_reinitialize = self.health.may_reinitialize();
-                let opening = tokio::spawn(self.opener.clone().examine_and_open(
+                let open_task = tokio::spawn(self.opener.clone().examine_and_open(
                     self.config.clone(),
                     self.history.clone(),
                     may_reinitialize,
                 ));
-                tokio::spawn(
-                    async move { ActionResult::Examined(opening.await.unwrap_or_else(|error| Err(error.into()))) },
-                )
+                tokio::spawn(async move {
+                    ActionResult::Examined(open_task.await.unwrap_or_else(|error| Err(error.into())))
+                })
             }
-            Action::GiveUp => give_up(&self.retire, self.id),
+            Action::RetireReplicas => spawn_retire(&self.retire, self.id),
         }
     }
 
-    fn finish_action(&mut self, done: ActionResult) -> (Event, String) {
-        match done {
+    fn finish_action(&mut self, result: ActionResult) -> (Event, String) {
+        match result {
             ActionResult::Released => (Event::Released, self.status.borrow().reason.clone()),
-            ActionResult::Examined(Ok(InUse { shelf, doubt })) => {
+            ActionResult::Examined(Ok(OpenedShelf {
+                shelf,
+                possible_loss: doubt,
+            })) => {
                 if self.health.state() == State::Stalled {
                     // The timeout may have marked the shelf as unavailable after the open marked it as available.
                     self.opener.replicator.mark_shelf_available(self.id);
                 }
                 self.start_background_tasks(shelf.clone());
                 self.status.send_modify(|status| {
-                    (status.opened, status.doubt) = (Some(shelf), doubt.clone());
+                    (status.open_shelf, status.possible_loss) = (Some(shelf), doubt.clone());
                 });
-                if let Some(lost) = doubt {
-                    let (kind, text) = messages::doubt_event(&self.name, &lost);
+                if let Some(loss) = doubt {
+                    let (kind, text) = messages::doubt_event(&self.name, &loss);
                     let evidence = self.lock_history().evidence();
                     self.journal
                         .record_with_evidence(kind, Subject::Shelf(self.id), text, evidence);
                     return (
                         Event::OpenedInDoubt,
-                        format!("{lost}; the replicas that it had do not run"),
+                        format!("{loss}; the replicas that it had do not run"),
                     );
                 }
                 let reason = self.status.borrow().reason.clone();
@@ -339,13 +342,18 @@ impl ShelfSupervisor {
                     false => (Event::Opened, format!("it is back after this: {reason}")),
                 }
             }
-            ActionResult::GivenUp(Ok(())) => (Event::GivenUp, self.status.borrow().reason.clone()),
-            ActionResult::GivenUp(Err(why)) => {
-                let before = self.status.borrow().reason.clone();
-                let (damage, _) = before.split_once(REINIT_BLOCKED).unwrap_or((&before, ""));
+            ActionResult::RetireFinished(Ok(())) => (Event::ReplicasRetired, self.status.borrow().reason.clone()),
+            ActionResult::RetireFinished(Err(refusal)) => {
+                let previous_reason = self.status.borrow().reason.clone();
+                let (damage, _) = previous_reason
+                    .split_once(REINIT_BLOCKED_SEPARATOR)
+                    .unwrap_or((&previous_reason, ""));
                 (
                     Event::RetireRefused,
-                    format!("{damage}{REINIT_BLOCKED}{why}. {}", messages::RECOVERY_ADVICE),
+                    format!(
+                        "{damage}{REINIT_BLOCKED_SEPARATOR}{refusal}. {}",
+                        messages::RECOVERY_ADVICE
+                    ),
                 )
             }
             ActionResult::Examined(Err(failure)) => {
@@ -363,7 +371,7 @@ impl ShelfSupervisor {
             shelf.clone(),
             replicator,
             self.scrubs.clone(),
-            self.opener.marks,
+            self.opener.watermarks,
         ));
         let (name, id, journal) = (self.name.clone(), self.id, self.journal.clone());
         tokio::spawn(repairs::run(shelf.repaired_in_use(), move |pieces| {
@@ -384,12 +392,12 @@ impl ShelfSupervisor {
     }
 
     /// Whether an open that began at `started_at` has timed out and the timeout is not reported yet.
-    fn is_overdue(&self, began: Instant) -> bool {
-        self.health.is_opening() && self.health.state() != State::Stalled && began.elapsed() >= SHELF_OPEN_TIMEOUT
+    fn is_open_overdue(&self, started_at: Instant) -> bool {
+        self.health.is_opening() && self.health.state() != State::Stalled && started_at.elapsed() >= SHELF_OPEN_TIMEOUT
     }
 
     /// Reports an open that hangs. Its thread cannot be stopped; the other shelves are not affected.
-    fn time_out(&self) -> (Event, String) {
+    fn report_open_timeout(&self) -> (Event, String) {
         let reason = format!("opening it has not finished after {} s", SHELF_OPEN_TIMEOUT.as_secs());
         self.opener.replicator.mark_shelf_unavailable(self.id);
         (Event::OpenTimedOut, reason)
@@ -413,10 +421,12 @@ impl ShelfSupervisor {
                 return (Event::Unfit, reason);
             }
             CallLatency::OftenSlow(call) => {
-                let (times, within, operation) = (SLOW_CALLS_MAX, SLOW_CALLS_FOR.as_secs(), call.operation);
-                let each = SLOW_AFTER.as_secs();
-                let reason =
-                    format!("{times} calls within {within} s took over {each} s each, the last one: {operation}");
+                let (call_count, window_secs, operation) =
+                    (SLOW_CALLS_MAX, SLOW_CALLS_WINDOW.as_secs(), call.operation);
+                let threshold_secs = SLOW_CALL_THRESHOLD.as_secs();
+                let reason = format!(
+                    "{call_count} calls within {window_secs} s took over {threshold_secs} s each, the last one: {operation}"
+                );
                 return (Event::Unfit, reason);
             }
             CallLatency::Slow(call) => {
@@ -426,18 +436,18 @@ impl ShelfSupervisor {
             CallLatency::Recovered if shelf.failure().is_none() => self.opener.replicator.mark_shelf_available(self.id),
             CallLatency::Recovered | CallLatency::Normal => {}
         }
-        let mended = shelf.repaired_recently();
+        let repaired = shelf.repaired_recently();
         match shelf.failure() {
             Some(error) => {
                 let hangs = error.class() == ErrorClass::Stalled;
-                let mut case = self.lock_history();
-                case.set_misread(shelf.incidents());
-                let judged = case.record(RecoveryEvent::Failed(error));
-                (Event::Failed { hangs }, judged.reason)
+                let mut history = self.lock_history();
+                history.set_misreads(shelf.incidents());
+                let judgement = history.record(RecoveryEvent::Failed(error));
+                (Event::Failed { is_stalled: hangs }, judgement.reason)
             }
-            None if mended > MENDED_PER_DAY_MAX => {
+            None if repaired > REPAIRS_PER_DAY_MAX => {
                 let reason =
-                    format!("its disk is degrading: {mended} pieces were replaced by good copies within a day");
+                    format!("its disk is degrading: {repaired} pieces were replaced by good copies within a day");
                 (Event::Unfit, reason)
             }
             None => (Event::Tick, String::new()),
@@ -446,72 +456,74 @@ impl ShelfSupervisor {
 
     /// Records the free space, and fails the shelf if it has run out of space.
     fn update_space(&self, space: Option<Space>) {
-        let before = self.status.borrow().clone();
-        let room = space.map_or(FreeSpaceClass::Enough, |space| {
-            self.opener.marks.space_level(space, before.space_level)
+        let previous = self.status.borrow().clone();
+        let space_level = space.map_or(FreeSpaceClass::Enough, |space| {
+            self.opener.watermarks.space_level(space, previous.space_level)
         });
-        if let (Some(space), FreeSpaceClass::Nothing, Some(shelf)) = (space, room, &before.opened)
-            && before.state.is_in_use()
+        if let (Some(space), FreeSpaceClass::Nothing, Some(shelf)) = (space, space_level, &previous.open_shelf)
+            && previous.state.is_in_use()
         {
             shelf.fail(ErrorClass::Full, &no_space_reason(space));
         }
-        if room != before.space_level {
-            self.conditions.update(self.id, before.state, room);
-            if let Some((kind, text)) = messages::space_event(&self.name, before.space_level, room) {
+        if space_level != previous.space_level {
+            self.conditions.update(self.id, previous.state, space_level);
+            if let Some((kind, text)) = messages::space_event(&self.name, previous.space_level, space_level) {
                 self.journal.record(kind, Subject::Shelf(self.id), text);
             }
         }
         self.status
-            .send_modify(|status| (status.space, status.space_level) = (space, room));
+            .send_modify(|status| (status.space, status.space_level) = (space, space_level));
     }
 
     /// Closes the shelf. Stops waiting if the disk hangs.
     async fn shut_down(&self, action: Option<JoinHandle<ActionResult>>) {
-        let closing = async {
-            let being_opened = match action {
+        let close_shelf = async {
+            let just_opened = match action {
                 Some(action) => match action.await {
                     Ok(ActionResult::Examined(Ok(in_use))) => Some(in_use.shelf),
                     _ => None,
                 },
                 None => None,
             };
-            let opened = being_opened.or_else(|| self.status.borrow().opened.clone());
+            let opened = just_opened.or_else(|| self.status.borrow().open_shelf.clone());
             let Some(shelf) = opened else { return true };
-            spawn_blocking(move || shelf.close(SHELF_END_WITHIN))
+            spawn_blocking(move || shelf.close(SHELF_CLOSE_TIMEOUT))
                 .await
                 .unwrap_or(false)
         };
-        if !timeout(SHELF_END_WITHIN, closing).await.unwrap_or(false) {
+        if !timeout(SHELF_CLOSE_TIMEOUT, close_shelf).await.unwrap_or(false) {
             tracing::warn!(shelf = %self.name, "shelf did not close cleanly; no data is lost");
         }
     }
 }
 
 /// Retires the replicas of a shelf. A panic counts as a refusal, so the supervisor retries.
-fn give_up(retire: &RetireFn, shelf: ShelfId) -> JoinHandle<ActionResult> {
-    let retiring = tokio::spawn(retire(shelf));
-    tokio::spawn(async move { ActionResult::GivenUp(retiring.await.unwrap_or_else(|error| Err(error.to_string()))) })
+fn spawn_retire(retire: &RetireFn, shelf: ShelfId) -> JoinHandle<ActionResult> {
+    let retire_task = tokio::spawn(retire(shelf));
+    tokio::spawn(async move {
+        ActionResult::RetireFinished(retire_task.await.unwrap_or_else(|error| Err(error.to_string())))
+    })
 }
 
 /// Waits for the action in progress; stays pending if there is none. Cancel safe.
 async fn wait_for_action(action: &mut Option<JoinHandle<ActionResult>>) -> ActionResult {
-    let done = match action {
+    let result = match action {
         Some(action) => action.await.ok(),
         None => None,
     };
     // A `JoinHandle` panics if it is polled after completion.
     *action = None;
-    match done {
-        Some(done) => done,
+    match result {
+        Some(result) => result,
         // The task was cancelled because the process is exiting.
         None => pending().await,
     }
 }
 
 /// Waits for misreads of a shelf in use that are newer than incident number `last_seen`. Cancel safe.
-async fn misreads(shelf: Option<Shelf>, seen: u64) -> Vec<Incident> {
+async fn wait_for_misreads(shelf: Option<Shelf>, last_seen: u64) -> Vec<Incident> {
     match shelf {
-        Some(shelf) => shelf.incidents_after(seen).await,
+        Some(shelf) => shelf.incidents_after(last_seen).await,
         None => pending().await,
     }
 }
@@ -522,7 +534,7 @@ fn watch_space(config: &ShelfConfig) -> mpsc::Receiver<Option<Space>> {
     let (dir, name) = (config.dir.clone(), format!("{}-space", config.name));
     let poll = move || {
         while sender.blocking_send(Space::of(&dir)).is_ok() {
-            std::thread::sleep(SPACE_EVERY);
+            std::thread::sleep(SPACE_CHECK_INTERVAL);
         }
     };
     if let Err(error) = std::thread::Builder::new().name(name).spawn(poll) {
@@ -538,9 +550,9 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn panic_while_retiring_replicas_counts_as_a_refusal() {
         let retire: RetireFn = Arc::new(|_| Box::pin(async { panic!("a mistake") }));
-        let mut doing = Some(give_up(&retire, ShelfId([1; 16])));
-        let done = timeout(WATCH_EVERY, wait_for_action(&mut doing)).await;
-        assert!(matches!(done, Ok(ActionResult::GivenUp(Err(why))) if why.contains("a mistake")));
-        assert!(doing.is_none());
+        let mut action = Some(spawn_retire(&retire, ShelfId([1; 16])));
+        let result = timeout(CALL_CHECK_INTERVAL, wait_for_action(&mut action)).await;
+        assert!(matches!(result, Ok(ActionResult::RetireFinished(Err(why))) if why.contains("a mistake")));
+        assert!(action.is_none());
     }
 }

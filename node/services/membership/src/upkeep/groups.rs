@@ -15,7 +15,9 @@ use tokio::time::sleep;
 
 use super::retire::retire;
 use super::{DirectoryView, Upkeep};
-use crate::limits::{COMPARED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY, COMPARED_FIRST_AFTER, MENDED_AGAIN_AFTER};
+use crate::limits::{
+    COMPARISON_CONCURRENCY, COMPARISON_INTERVAL, COMPARISON_RETRY_DELAY, FIRST_COMPARISON_DELAY, MEMBERSHIP_STEP_DELAY,
+};
 
 /// The result of one maintenance pass over a group.
 enum PassOutcome {
@@ -33,21 +35,21 @@ impl Upkeep {
     /// Runs maintenance passes for each group that this node leads. A long pass, such as a comparison, blocks no other group.
     pub(super) async fn maintain_groups(&self, mut view_rx: watch::Receiver<DirectoryView>) {
         // Back off after a mismatch: a comparison reads the whole group, and would find the same difference again.
-        let mut differed: BTreeMap<GroupId, Instant> = BTreeMap::new();
-        let mut compared_next: BTreeMap<GroupId, Instant> = BTreeMap::new();
-        let permits = Arc::new(Semaphore::new(COMPARED_AT_ONCE));
+        let mut mismatch_times: BTreeMap<GroupId, Instant> = BTreeMap::new();
+        let mut next_comparisons: BTreeMap<GroupId, Instant> = BTreeMap::new();
+        let permits = Arc::new(Semaphore::new(COMPARISON_CONCURRENCY));
         let (mut in_progress, mut passes) = (BTreeSet::new(), FuturesUnordered::new());
         loop {
             tokio::select! {
-                Some((group, found)) = passes.next() => {
-                    match found {
+                Some((group, outcome)) = passes.next() => {
+                    match outcome {
                         PassOutcome::Changing => {
                             let now = view_rx.borrow().clone();
                             passes.push(self.maintain_group(now, group, None));
                             continue;
                         }
-                        PassOutcome::Equal => drop(compared_next.insert(group, Instant::now() + COMPARED_EVERY)),
-                        PassOutcome::Differ => drop(differed.insert(group, Instant::now())),
+                        PassOutcome::Equal => drop(next_comparisons.insert(group, Instant::now() + COMPARISON_INTERVAL)),
+                        PassOutcome::Differ => drop(mismatch_times.insert(group, Instant::now())),
                         PassOutcome::NotCompared => {}
                     }
                     in_progress.remove(&group);
@@ -57,15 +59,15 @@ impl Upkeep {
                         return;
                     }
                     let view = view_rx.borrow_and_update().clone();
-                    differed.retain(|_, at| at.elapsed() < COMPARED_AGAIN_AFTER);
-                    let led = view.groups.keys().copied();
-                    let led: BTreeSet<GroupId> = led.filter(|group| self.replicator.leads(*group)).collect();
-                    compared_next.retain(|group, _| led.contains(group));
+                    mismatch_times.retain(|_, at| at.elapsed() < COMPARISON_RETRY_DELAY);
+                    let led_groups = view.groups.keys().copied();
+                    let led_groups: BTreeSet<GroupId> = led_groups.filter(|group| self.replicator.leads(*group)).collect();
+                    next_comparisons.retain(|group, _| led_groups.contains(group));
                     let now = Instant::now();
-                    for group in led.into_iter().filter(|group| !differed.contains_key(group)) {
-                        let next = *compared_next.entry(group).or_insert(now + COMPARED_FIRST_AFTER);
+                    for group in led_groups.into_iter().filter(|group| !mismatch_times.contains_key(group)) {
+                        let due_at = *next_comparisons.entry(group).or_insert(now + FIRST_COMPARISON_DELAY);
                         if in_progress.insert(group) {
-                            let is_due = next <= now;
+                            let is_due = due_at <= now;
                             let permit = if is_due { permits.clone().try_acquire_owned().ok() } else { None };
                             passes.push(self.maintain_group(view.clone(), group, permit));
                         }
@@ -87,34 +89,38 @@ impl Upkeep {
             return (group, PassOutcome::NotCompared);
         };
         self.raise_group_level(group, &view.levels).await;
-        let wanted = wanted_members(rows, group);
+        let target_members = wanted_members(rows, group);
         self.record_caught_up(rows, group).await;
-        let (votes, is_current) = (wanted_votes(rows, group), self.are_current(rows, group));
+        let (votes, is_current) = (wanted_votes(rows, group), self.are_rows_current(rows, group));
         let progress = match &votes {
             Some(votes) => self.replicator.change_votes(group, votes, is_current).await,
-            None => self.replicator.reconcile_members(group, &wanted, is_current).await,
+            None => {
+                self.replicator
+                    .reconcile_members(group, &target_members, is_current)
+                    .await
+            }
         };
-        let compared = match progress {
+        let comparison_result = match progress {
             Ok(MemberProgress::Voting(number, voters)) => {
                 self.take_seat_step(group, SeatStep::End(number, voters)).await;
                 Ok(None)
             }
             Ok(MemberProgress::Done) => {
-                self.record_joined(rows, group, &wanted).await;
+                self.record_joined(rows, group, &target_members).await;
                 match permit.is_some() {
                     true => self.replicator.compare(group).await,
                     false => Ok(None),
                 }
             }
             Ok(MemberProgress::InProgress) => {
-                sleep(MENDED_AGAIN_AFTER).await;
+                sleep(MEMBERSHIP_STEP_DELAY).await;
                 return (group, PassOutcome::Changing);
             }
             Ok(MemberProgress::NotLeader) => Ok(None),
             Err(MemberChangeError::Diverged { comparison, .. }) => Ok(Some(comparison)),
             Err(error @ MemberChangeError::NotAccepted { .. }) => Err(error.to_string()),
         };
-        let outcome = match compared {
+        let outcome = match comparison_result {
             Ok(None) => PassOutcome::NotCompared,
             // The comparison continues in the next pass.
             Ok(Some(comparison)) if !comparison.is_finished() => PassOutcome::NotCompared,
@@ -132,7 +138,7 @@ impl Upkeep {
     async fn retire_diverged(&self, group: GroupId, comparison: &Comparison) -> PassOutcome {
         tracing::error!(%group, ?comparison, "replicas of a group differ");
         let subject = Subject::Group(group);
-        let Some(odd_ones) = comparison.divergent_replicas() else {
+        let Some(divergent) = comparison.divergent_replicas() else {
             let text = format!(
                 "the replicas of group {group} differ, and no majority agrees: an administrator must investigate"
             );
@@ -140,16 +146,16 @@ impl Upkeep {
             return PassOutcome::Differ;
         };
         let mut outcome = PassOutcome::Equal;
-        for (odd, place) in odd_ones {
+        for (replica, place) in divergent {
             let place = self.names.qualified_shelf(place.shelf);
-            let given_up = match retire(&self.directory, odd).await {
+            let resolution = match retire(&self.directory, replica).await {
                 Ok(()) => "it is given up".to_owned(),
                 Err(error) => {
                     outcome = PassOutcome::Differ;
                     format!("it could not be retired yet: {error}")
                 }
             };
-            let text = format!("the replica of group {group} on {place} differs from the others: {given_up}");
+            let text = format!("the replica of group {group} on {place} differs from the others: {resolution}");
             self.journal.record(EventKind::CopyDiffers, subject, text);
         }
         outcome
@@ -169,10 +175,10 @@ impl Upkeep {
     }
 
     /// Records in the directory which successors have joined their groups.
-    async fn record_joined(&self, rows: &[Assignment], group: GroupId, wanted: &Members) {
-        let joined = rows
-            .iter()
-            .filter(|row| wanted.contains_key(&row.replica) && row.stage == Stage::Joining && !row.is_on_new_seat());
+    async fn record_joined(&self, rows: &[Assignment], group: GroupId, target_members: &Members) {
+        let joined = rows.iter().filter(|row| {
+            target_members.contains_key(&row.replica) && row.stage == Stage::Joining && !row.is_on_new_seat()
+        });
         for row in joined {
             let (replica, stage) = (row.replica, Stage::Member);
             match self.directory.change(AdvanceReplica { replica, stage }).await {
@@ -180,9 +186,11 @@ impl Upkeep {
                     let place = self.names.qualified_shelf(row.place.shelf);
                     let text = format!("group {group} has all its replicas: the new one on {place} is complete");
                     self.journal.record(EventKind::GroupWhole, Subject::Group(group), text);
-                    let before = rows.iter().find(|before| Some(before.replica) == row.succeeds);
-                    if let Some(before) = before.filter(|before| !before.retired) {
-                        self.record_emptied(before.place.shelf).await;
+                    let predecessor = rows
+                        .iter()
+                        .find(|predecessor| Some(predecessor.replica) == row.succeeds);
+                    if let Some(predecessor) = predecessor.filter(|predecessor| !predecessor.retired) {
+                        self.record_if_shelf_empty(predecessor.place.shelf).await;
                     }
                 }
                 Err(error) => {
@@ -193,7 +201,7 @@ impl Upkeep {
     }
 
     /// Records an event when the last replica has left a drained shelf.
-    pub(super) async fn record_emptied(&self, shelf: ShelfId) {
+    pub(super) async fn record_if_shelf_empty(&self, shelf: ShelfId) {
         let Ok(Some(topology)) = self.directory.topology(Read::Fresh).await else {
             return;
         };

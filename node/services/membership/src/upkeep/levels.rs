@@ -16,7 +16,7 @@ pub(super) struct Levels {
 }
 
 impl Levels {
-    pub(super) fn of(topology: &Topology) -> Self {
+    pub(super) fn from_topology(topology: &Topology) -> Self {
         let groups = topology.groups.iter().map(|info| (info.id, info.record.level));
         Self {
             cluster: topology.cluster.level,
@@ -24,7 +24,7 @@ impl Levels {
         }
     }
 
-    pub(super) fn of_group(&self, group: GroupId) -> Level {
+    pub(super) fn group_level(&self, group: GroupId) -> Level {
         self.groups.get(&group).copied().unwrap_or_default()
     }
 }
@@ -37,42 +37,44 @@ impl Upkeep {
         // A node that does not support this level exits.
         self.replicator.record_level(&cluster);
         let shelves = self.shelves.iter().filter_map(|shelf| shelf.in_use());
-        let seen = shelves.map(|shelf| shelf.level()).max().unwrap_or_default();
-        let program = env!("CARGO_PKG_VERSION");
+        let highest_shelf_level = shelves.map(|shelf| shelf.level()).max().unwrap_or_default();
+        let release = env!("CARGO_PKG_VERSION");
         let mut nodes = topology.nodes.iter().map(|info| (info.id, &info.record));
-        let is_known = nodes.any(|(id, record)| {
+        let is_recorded = nodes.any(|(id, record)| {
             id == self.node
                 && record.supported_level == Some(self.supported_level)
-                && record.program.as_deref() == Some(program)
+                && record.release.as_deref() == Some(release)
         });
-        if is_known && seen.level <= cluster.level {
+        if is_recorded && highest_shelf_level.level <= cluster.level {
             return;
         }
         let command = ReportVersion {
             node: self.node,
             supported_level: self.supported_level,
-            program: program.to_owned(),
-            shelf_level: seen,
+            release: release.to_owned(),
+            shelf_level: highest_shelf_level,
         };
         match self.directory.report_version(command).await {
-            Ok(mark) => self.replicator.record_level(&mark),
+            Ok(cluster_level) => self.replicator.record_level(&cluster_level),
             // The next pass retries.
-            Err(error) => tracing::debug!(%error, "failed to announce this node's release to the directory, will retry"),
+            Err(error) => {
+                tracing::debug!(%error, "failed to announce this node's release to the directory, will retry")
+            }
         }
     }
 
     /// Raises a group that this node leads to the next level, if the cluster is at a higher level, and records the new level in
     /// the directory.
     pub(super) async fn raise_group_level(&self, group: GroupId, levels: &Levels) {
-        let recorded = levels.of_group(group);
+        let recorded = levels.group_level(group);
         if recorded >= levels.cluster {
             return;
         }
         let outcome = match self.replicator.raise_level(group, levels.cluster).await {
             Ok(Some(level)) if level > recorded => {
                 tracing::info!(%group, %level, "raised the level of a group");
-                let noting = self.directory.record_group_level(group, level).await;
-                noting.map_err(|error| error.to_string())
+                let record_result = self.directory.record_group_level(group, level).await;
+                record_result.map_err(|error| error.to_string())
             }
             Ok(_) => Ok(()),
             Err(reason) => Err(reason),

@@ -18,6 +18,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use async_trait::async_trait;
 use cluster_directory::{Directory, Read, Subject, Topology};
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use node_base::events::{AllowedLevel, EventKind, Journal};
@@ -31,7 +32,7 @@ use tokio::time::{sleep, timeout};
 
 use self::levels::Levels;
 pub use self::retire::{RetireError, retire_all_but, retire_shelf};
-use crate::limits::{PLACEMENT_EVERY, PLACEMENT_PAUSE, WATCHED_NODES_EVERY};
+use crate::limits::{PLACEMENT_INTERVAL, PLACEMENT_INTERVAL_MIN, WATCHED_NODES_INTERVAL};
 use crate::machines::Machines;
 use crate::shelves::Shelves;
 
@@ -73,7 +74,7 @@ pub struct DirectoryView {
     levels: Arc<Levels>,
     /// The seat goal of the cluster, and the groups that accept no accounts yet.
     pub seats: Arc<Seats>,
-    gone: Arc<RetiredReplicaIds>,
+    retired_ids: Arc<RetiredReplicaIds>,
     /// The index up to which this node had applied the directory's log when the view was read.
     pub applied_index: u64,
 }
@@ -89,22 +90,23 @@ impl DirectoryView {
 
     /// Whether a replica is unused: its group is still forming, or its seat has been removed.
     pub fn is_idle(&self, group: GroupId, replica: ReplicaId) -> bool {
-        self.seats.forming.contains(&group) || self.gone.contains(replica)
+        self.seats.forming.contains(&group) || self.retired_ids.contains(replica)
     }
 }
 
+#[async_trait]
 impl Worker for Upkeep {
     const NAME: &'static str = "upkeep";
 
     /// Runs until the task is aborted.
     async fn work(&self) {
-        let (view_tx, known) = (self.view.clone(), self.view.subscribe());
-        let shelves = self.maintain_shelves(known.clone());
+        let (view_tx, view_rx) = (self.view.clone(), self.view.subscribe());
+        let shelves = self.maintain_shelves(view_rx.clone());
         // Run concurrently: a hung disk blocks only its own shelf, and a slow comparison blocks nothing else.
         tokio::join!(
             self.watch_directory(view_tx),
             shelves,
-            self.maintain_groups(known.clone())
+            self.maintain_groups(view_rx.clone())
         );
     }
 }
@@ -116,31 +118,34 @@ impl Upkeep {
         let started = Instant::now();
         let mut planner = Planner::new(self.replace_after, started.elapsed());
         let mut seat_planner = SeatPlanner::default();
-        let (mut topology, mut read_at) = (None, None);
-        let (mut watched, mut watched_at) = (self.machines.current(), started);
+        let (mut topology, mut read_token) = (None, None);
+        let (mut last_inventory, mut nodes_updated_at) = (self.machines.current(), started);
         loop {
             // Debounce: changes often come in bursts.
-            sleep(PLACEMENT_PAUSE).await;
-            let changed = self.replicator.wait_applied_beyond(GroupId::SYSTEM, read_at);
-            let _ = timeout(PLACEMENT_EVERY, changed).await;
+            sleep(PLACEMENT_INTERVAL_MIN).await;
+            let changed = self.replicator.wait_applied_beyond(GroupId::SYSTEM, read_token);
+            let _ = timeout(PLACEMENT_INTERVAL, changed).await;
             // This also stops retired replicas of the directory. Otherwise this node would act on a stale directory.
             self.replicator.stop_retired().await;
             // The topology is large, so it is read only after a change.
             let applied = self.replicator.applied(GroupId::SYSTEM);
             let needs_reload = applied.is_none()
-                || applied != read_at
-                || !topology.as_ref().is_some_and(|known| self.is_newest(known));
+                || applied != read_token
+                || !topology.as_ref().is_some_and(|cached| self.is_newest(cached));
             if needs_reload {
-                (topology, read_at) = (self.read_directory(&view_tx).await, applied);
+                (topology, read_token) = (self.read_directory(&view_tx).await, applied);
             } else {
                 // Wake the shelf and group tasks, so that they retry the steps that failed.
                 view_tx.send_modify(|_| {});
             }
             let inventory = self.machines.current();
-            if needs_reload || !Arc::ptr_eq(&inventory, &watched) || watched_at.elapsed() >= WATCHED_NODES_EVERY {
+            if needs_reload
+                || !Arc::ptr_eq(&inventory, &last_inventory)
+                || nodes_updated_at.elapsed() >= WATCHED_NODES_INTERVAL
+            {
                 self.replicator
                     .set_nodes(inventory.nodes.iter().map(|node| node.id).collect());
-                (watched, watched_at) = (inventory, Instant::now());
+                (last_inventory, nodes_updated_at) = (inventory, Instant::now());
             }
             if let Some(topology) = &topology {
                 self.report_version(topology).await;
@@ -178,12 +183,12 @@ impl Upkeep {
         }
         let rows = topology.assignments();
         let groups = by_group(&rows);
-        let levels = Levels::of(&topology);
+        let levels = Levels::from_topology(&topology);
         let plans = groups
             .iter()
             // No request may reach a group that can still be discarded.
             .filter(|(group, _)| !topology.seats.forming.contains(group))
-            .map(|(group, rows)| group_plan(rows, *group, levels.of_group(*group)));
+            .map(|(group, rows)| group_plan(rows, *group, levels.group_level(*group)));
         self.replicator.set_placement(plans.collect(), topology.given_up());
         for shelf in self.shelves.iter() {
             shelf.set_drained(topology.is_drained(shelf.id));
@@ -193,7 +198,7 @@ impl Upkeep {
             groups: groups.into(),
             levels: levels.into(),
             seats: topology.seats.clone().into(),
-            gone: topology.gone.clone().into(),
+            retired_ids: topology.deleted_replicas.clone().into(),
             applied_index: as_of,
         });
         Some(topology)

@@ -22,23 +22,25 @@ impl Upkeep {
         now: Duration,
     ) {
         let (groups, health) = (self.view.borrow().groups.clone(), self.replicator.health());
-        let spots = self.machines.current().shelf_sites();
-        let situation = PlannerInput {
-            sites: &spots,
+        let sites = self.machines.current().shelf_sites();
+        let input = PlannerInput {
+            sites: &sites,
             groups: &groups,
-            shelves: health.conditions(&spots, |shelf| topology.drain(shelf)),
+            shelves: health.conditions(&sites, |shelf| topology.drain(shelf)),
         };
         let rebalance = topology.rebalance.unwrap_or_default();
         planner.set_rebalance(rebalance, now);
         self.nearly_full
-            .send_replace(planner.record_free_space(&situation.shelves, now));
+            .send_replace(planner.record_free_space(&input.shelves, now));
         if !self.replicator.leads(GroupId::SYSTEM) {
             return;
         }
         seats.set_long_unavailable(planner.long_unavailable_shelves(now));
-        let reseated = self.plan_seats(seats, &situation, topology, now).await;
-        let mut decisions = planner.plan(&situation, now, now_ms());
-        decisions.moves.retain(|found| !reseated.contains(&found.from.group));
+        let groups_with_seat_changes = self.plan_seats(seats, &input, topology, now).await;
+        let mut decisions = planner.plan(&input, now, now_ms());
+        decisions
+            .moves
+            .retain(|planned_move| !groups_with_seat_changes.contains(&planned_move.from.group));
         // Below `Level::GROWTH` the same moves are made, but they are not counted.
         if let Some(steer) = decisions
             .rebalance_command
@@ -49,12 +51,12 @@ impl Upkeep {
         self.apply_decisions(decisions).await;
     }
 
-    async fn record_rebalance_state(&self, steer: RebalanceCommand, moved: u64) {
-        if let Err(error) = self.directory.change(SteerRebalance { steer }).await {
+    async fn record_rebalance_state(&self, steer: RebalanceCommand, moved_count: u64) {
+        if let Err(error) = self.directory.change(SteerRebalance { command: steer }).await {
             return tracing::warn!(?steer, %error, "failed to record the state of the rebalance, will retry");
         }
-        if matches!(steer, RebalanceCommand::Finish { .. }) && moved > 0 {
-            let text = format!("the rebalance is finished; replicas moved: {moved}");
+        if matches!(steer, RebalanceCommand::Finish { .. }) && moved_count > 0 {
+            let text = format!("the rebalance is finished; replicas moved: {moved_count}");
             self.journal
                 .record(EventKind::Rebalanced, Subject::Group(GroupId::SYSTEM), text);
         }
@@ -76,32 +78,45 @@ impl Upkeep {
             let text = "many shelves were lost within ten minutes: no lost replica is replaced for now, an administrator must investigate";
             self.journal.record(EventKind::Losses, Subject::Node(self.node), text);
         }
-        for found in decisions.moves {
-            self.record_move(found).await;
+        for planned_move in decisions.moves {
+            self.record_move(planned_move).await;
         }
     }
 
-    async fn record_move(&self, Move { from, to, reason: why }: Move) {
+    async fn record_move(
+        &self,
+        Move {
+            from,
+            to,
+            reason: move_reason,
+        }: Move,
+    ) {
         let (group, replica, shelf) = (from.group, from.replica, to);
         if let Err(error) = self.directory.change(ReplaceReplica { replica, shelf }).await {
             return tracing::warn!(%replica, %error, "failed to record a successor in the directory");
         }
-        let (here, there) = (
+        let (source, destination) = (
             self.names.qualified_shelf(from.place.shelf),
             self.names.qualified_shelf(to),
         );
-        let text = match why {
-            MoveReason::Lost => format!("group {group} has lost its replica on {here}, and gets a new one on {there}"),
+        let text = match move_reason {
+            MoveReason::Lost => {
+                format!("group {group} has lost its replica on {source}, and gets a new one on {destination}")
+            }
             MoveReason::Away => {
-                format!("the replica of group {group} on {here} has been unavailable for a long time: the group gets a new replica on {there}")
+                format!(
+                    "the replica of group {group} on {source} has been unavailable for a long time: the group gets a new replica on {destination}"
+                )
             }
             MoveReason::Crowded => {
-                format!("group {group} is less safe than it can be: its replica moves from {here} to {there}")
+                format!("group {group} is less safe than it can be: its replica moves from {source} to {destination}")
             }
-            MoveReason::Drained => format!("{here} is drained: the replica of group {group} moves to {there}"),
-            MoveReason::Filling => format!("{here} fills up: the replica of group {group} moves to {there}"),
+            MoveReason::Drained => format!("{source} is drained: the replica of group {group} moves to {destination}"),
+            MoveReason::Filling => format!("{source} fills up: the replica of group {group} moves to {destination}"),
             MoveReason::Spread => {
-                format!("the replica of group {group} moves from {here} to {there}, so that replicas are spread better")
+                format!(
+                    "the replica of group {group} moves from {source} to {destination}, so that replicas are spread better"
+                )
             }
         };
         self.journal

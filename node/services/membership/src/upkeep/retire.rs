@@ -22,8 +22,8 @@ pub async fn retire_shelf(directory: &Directory, shelf: ShelfId) -> Result<(), R
 }
 
 /// Retires all replicas of a group except `survivor`, from which an administrator lets the group continue.
-pub async fn retire_all_but(directory: &Directory, group: GroupId, left: ReplicaId) -> Result<(), RetireError> {
-    retire_matching(directory, true, |row| row.group == group && row.replica != left).await
+pub async fn retire_all_but(directory: &Directory, group: GroupId, survivor: ReplicaId) -> Result<(), RetireError> {
+    retire_matching(directory, true, |row| row.group == group && row.replica != survivor).await
 }
 
 async fn retire_matching(

@@ -17,7 +17,7 @@ impl Upkeep {
     pub(super) async fn plan_seats(
         &self,
         planner: &mut SeatPlanner,
-        situation: &PlannerInput<'_>,
+        input: &PlannerInput<'_>,
         topology: &Topology,
         now: Duration,
     ) -> BTreeSet<GroupId> {
@@ -26,18 +26,19 @@ impl Upkeep {
             return changed;
         }
         let seats = &topology.seats;
-        for (group, step) in planner.plan(situation, seats, topology.cluster.next_group, now, now_ms()) {
+        for (group, step) in planner.plan(input, seats, topology.cluster.next_group, now, now_ms()) {
             if step == SeatStep::Open && topology.groups_below_level().contains(&group) {
                 continue;
             }
-            let mut rows = situation.groups.get(&group).into_iter().flatten();
-            let dropped = rows.find(|row| step == SeatStep::Drop(row.replica) && topology.is_drained(row.place.shelf));
+            let mut rows = input.groups.get(&group).into_iter().flatten();
+            let drained_row =
+                rows.find(|row| step == SeatStep::Drop(row.replica) && topology.is_drained(row.place.shelf));
             if !self.take_seat_step(group, step).await {
                 // The rows were stale, or the directory accepts no changes now.
                 break;
             }
-            if let Some(row) = dropped {
-                self.record_emptied(row.place.shelf).await;
+            if let Some(row) = drained_row {
+                self.record_if_shelf_empty(row.place.shelf).await;
             }
             changed.insert(group);
         }
@@ -78,7 +79,7 @@ impl Upkeep {
     }
 
     /// Whether `rows` are the latest rows of `group`. This node's replica of the directory may be far behind.
-    pub(super) async fn are_current(&self, rows: &[Assignment], group: GroupId) -> bool {
+    pub(super) async fn are_rows_current(&self, rows: &[Assignment], group: GroupId) -> bool {
         let Ok(Some(topology)) = self.directory.topology(Read::Fresh).await else {
             return false;
         };

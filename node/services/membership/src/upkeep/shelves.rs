@@ -12,18 +12,18 @@ use tokio::sync::watch;
 
 use super::retire::retire;
 use super::{DirectoryView, Upkeep};
-use crate::limits::RESTARTED_EVERY;
+use crate::limits::REPLICA_RESTART_INTERVAL;
 use crate::shelves::{ShelfHandle, state_machine_for};
 
 impl Upkeep {
     /// Maintains each shelf for as long as this node manages it.
     pub(super) async fn maintain_shelves(&self, view: watch::Receiver<DirectoryView>) {
-        let (mut shelf_changes, mut active, mut tasks) =
+        let (mut shelf_changes, mut maintained_ids, mut tasks) =
             (self.shelves.subscribe(), BTreeSet::new(), FuturesUnordered::new());
         loop {
             let shelves: Vec<_> = self.shelves.iter().collect();
-            active.retain(|id| shelves.iter().any(|handle| handle.id == *id));
-            for handle in shelves.into_iter().filter(|handle| active.insert(handle.id)) {
+            maintained_ids.retain(|id| shelves.iter().any(|handle| handle.id == *id));
+            for handle in shelves.into_iter().filter(|handle| maintained_ids.insert(handle.id)) {
                 let view = view.clone();
                 tasks.push(async move {
                     tokio::select! {
@@ -44,25 +44,32 @@ impl Upkeep {
         // Remove the data of each retired replica once after every start of the node. The replica's record remains, and does not
         // say whether the data is gone.
         let mut removed = BTreeSet::new();
-        let mut restarted = Instant::now();
+        let mut last_restart = Instant::now();
         while view.changed().await.is_ok() {
-            if handle.is_in_use() && restarted.elapsed() >= RESTARTED_EVERY {
+            if handle.is_in_use() && last_restart.elapsed() >= REPLICA_RESTART_INTERVAL {
                 self.replicator.restart_stopped(handle.id).await;
-                restarted = Instant::now();
+                last_restart = Instant::now();
             }
-            let DirectoryView { rows, groups, gone, .. } = view.borrow_and_update().clone();
+            let DirectoryView {
+                rows,
+                groups,
+                retired_ids: gone,
+                ..
+            } = view.borrow_and_update().clone();
             let Some(shelf) = handle.in_use() else { continue };
             let io_shelf = shelf.clone();
-            let Ok(on_shelf) = shelf.run_io(move || io_shelf.replicas()).await else {
+            let Ok(stored_replicas) = shelf.run_io(move || io_shelf.replicas()).await else {
                 // The shelf's supervisor handles the failure.
                 continue;
             };
-            let doubtful = on_shelf.iter().filter(|info| info.state == ReplicaState::Doubtful);
+            let doubtful = stored_replicas
+                .iter()
+                .filter(|info| info.state == ReplicaState::Doubtful);
             let doubtful: BTreeMap<ReplicaId, GroupId> = doubtful.map(|info| (info.id, info.group)).collect();
             let is_retired = |replica: ReplicaId| {
                 gone.contains(replica) || rows.iter().any(|row| row.replica == replica && row.retired)
             };
-            let on_shelf = on_shelf.iter().map(|info| StoredReplica {
+            let stored_replicas = stored_replicas.iter().map(|info| StoredReplica {
                 replica: info.id,
                 group: info.group,
                 // A doubtful replica counts as lost until the directory retires it. After that, the replica must be retired on
@@ -77,16 +84,16 @@ impl Upkeep {
                 node: self.node,
                 shelf: handle.id,
             };
-            let mut on_shelf: Vec<_> = on_shelf.collect();
-            let mut steps = local_steps(&rows, handle.id, &on_shelf);
+            let mut stored_replicas: Vec<_> = stored_replicas.collect();
+            let mut steps = local_steps(&rows, handle.id, &stored_replicas);
             // The data of a retired replica is kept while its group lacks a replica.
-            on_shelf.retain(|found| {
-                !found.retired
+            stored_replicas.retain(|stored| {
+                !stored.retired
                     || groups
-                        .get(&found.group)
-                        .is_none_or(|rows| is_complete_group(rows, found.group))
+                        .get(&stored.group)
+                        .is_none_or(|rows| is_complete_group(rows, stored.group))
             });
-            steps.extend(gone.local_steps(&on_shelf));
+            steps.extend(gone.local_steps(&stored_replicas));
             if steps.iter().any(|step| matches!(step, LocalStep::Make(..))) {
                 // A stale view could list as planned a replica that has already run and was lost. Such a replica must not be
                 // created again.
@@ -119,8 +126,8 @@ impl Upkeep {
         let io_shelf = shelf.clone();
         match step {
             LocalStep::Make(replica, group) => {
-                let made = shelf.run_io(move || io_shelf.create_replica(replica, group).map(drop));
-                made.await?;
+                let creation = shelf.run_io(move || io_shelf.create_replica(replica, group).map(drop));
+                creation.await?;
                 tracing::info!(%replica, %group, shelf = %shelf.label().name, "replica made");
                 self.start_new_replica(shelf, place, replica).await?;
             }

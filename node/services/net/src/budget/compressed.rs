@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use super::limits::COMPRESSED_PER_NODE;
+use super::limits::COMPRESSED_CONNECTIONS_MAX;
 
 /// The permits for compressed connections.
 pub struct CompressionPermits(Arc<Semaphore>);
 
 impl Default for CompressionPermits {
     fn default() -> Self {
-        Self(Arc::new(Semaphore::new(COMPRESSED_PER_NODE)))
+        Self(Arc::new(Semaphore::new(COMPRESSED_CONNECTIONS_MAX)))
     }
 }
 

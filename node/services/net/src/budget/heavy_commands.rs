@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError, Weak};
 use mail_model::AccountId;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use super::limits::{HEAVY_PER_ACCOUNT, HEAVY_PER_NODE};
+use super::limits::{HEAVY_COMMANDS_PER_ACCOUNT_MAX, HEAVY_COMMANDS_PER_NODE_MAX};
 
 /// The semaphores for heavy commands.
 pub struct HeavyCommandLimiter {
@@ -24,7 +24,7 @@ pub struct HeavyCommandPermit {
 impl Default for HeavyCommandLimiter {
     fn default() -> Self {
         Self {
-            node: Arc::new(Semaphore::new(HEAVY_PER_NODE)),
+            node: Arc::new(Semaphore::new(HEAVY_COMMANDS_PER_NODE_MAX)),
             accounts: Mutex::default(),
         }
     }
@@ -33,10 +33,10 @@ impl Default for HeavyCommandLimiter {
 impl HeavyCommandLimiter {
     /// Waits for a permit. Cancelling loses only the position in the queue.
     pub async fn acquire(&self, account: AccountId) -> HeavyCommandPermit {
-        let own = self.account_semaphore(account).acquire_owned().await;
-        let common = self.node.clone().acquire_owned().await;
+        let account_permit = self.account_semaphore(account).acquire_owned().await;
+        let node_permit = self.node.clone().acquire_owned().await;
         HeavyCommandPermit {
-            _permits: [own, common].map(|permit| permit.expect("the semaphores are never closed")),
+            _permits: [account_permit, node_permit].map(|permit| permit.expect("the semaphores are never closed")),
         }
     }
 
@@ -46,7 +46,7 @@ impl HeavyCommandLimiter {
             return semaphore;
         }
         accounts.retain(|_, semaphore| semaphore.strong_count() > 0);
-        let semaphore = Arc::new(Semaphore::new(HEAVY_PER_ACCOUNT));
+        let semaphore = Arc::new(Semaphore::new(HEAVY_COMMANDS_PER_ACCOUNT_MAX));
         accounts.insert(account, Arc::downgrade(&semaphore));
         semaphore
     }
@@ -60,14 +60,17 @@ mod tests {
 
     #[test]
     fn queued_commands_of_one_account_do_not_block_others() {
-        let turns = HeavyCommandLimiter::default();
-        let mut greedy: Vec<_> = (0..100).map(|_| turns.acquire(AccountId(1)).boxed()).collect();
-        let running: Vec<_> = greedy.iter_mut().filter_map(FutureExt::now_or_never).collect();
-        assert_eq!(running.len(), HEAVY_PER_ACCOUNT);
-        let others = (2..100).filter_map(|account| turns.acquire(AccountId(account)).now_or_never());
+        let limiter = HeavyCommandLimiter::default();
+        let mut queued: Vec<_> = (0..100).map(|_| limiter.acquire(AccountId(1)).boxed()).collect();
+        let running: Vec<_> = queued.iter_mut().filter_map(FutureExt::now_or_never).collect();
+        assert_eq!(running.len(), HEAVY_COMMANDS_PER_ACCOUNT_MAX);
+        let others = (2..100).filter_map(|account| limiter.acquire(AccountId(account)).now_or_never());
         let others: Vec<_> = others.collect();
-        assert_eq!(others.len(), HEAVY_PER_NODE - HEAVY_PER_ACCOUNT);
+        assert_eq!(
+            others.len(),
+            HEAVY_COMMANDS_PER_NODE_MAX - HEAVY_COMMANDS_PER_ACCOUNT_MAX
+        );
         drop(running);
-        assert!(greedy.remove(HEAVY_PER_ACCOUNT).now_or_never().is_some());
+        assert!(queued.remove(HEAVY_COMMANDS_PER_ACCOUNT_MAX).now_or_never().is_some());
     }
 }

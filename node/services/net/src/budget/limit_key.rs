@@ -34,7 +34,7 @@ pub enum LimitKey {
 
 impl Client {
     /// Classifies a client that has not logged in. Of the loopback addresses, only `127.0.0.1` and `::1` are trusted.
-    pub fn at(address: IpAddr, trusted: &Networks) -> Self {
+    pub fn from_address(address: IpAddr, trusted: &Networks) -> Self {
         let address = address.to_canonical();
         if address == Ipv4Addr::LOCALHOST || address == Ipv6Addr::LOCALHOST || trusted.contains(address) {
             Self::Trusted
@@ -45,20 +45,20 @@ impl Client {
 
     /// Returns the client's account, or its networks, smallest first. A loopback address belongs to no site and no provider.
     pub(crate) fn limit_keys(self) -> impl Iterator<Item = LimitKey> {
-        let payers = match self {
-            Self::Unauthenticated(address) => ClientNetwork::all_of(address).map(|network| {
+        let keys = match self {
+            Self::Unauthenticated(address) => ClientNetwork::all_containing(address).map(|network| {
                 (network.size() == NetworkSize::Host || !address.is_loopback()).then_some(LimitKey::Network(network))
             }),
             Self::Account(account) => [Some(LimitKey::Account(account)), None, None],
             Self::Trusted => [None; 3],
         };
-        payers.into_iter().flatten()
+        keys.into_iter().flatten()
     }
 
     /// Returns the limit keys, followed by the totals that the client counts toward.
     pub(crate) fn limit_keys_and_totals(self) -> impl Iterator<Item = LimitKey> {
-        let strangers = matches!(self, Self::Unauthenticated(_)).then_some(LimitKey::Unauthenticated);
-        self.limit_keys().chain(strangers).chain([LimitKey::Node])
+        let unauthenticated = matches!(self, Self::Unauthenticated(_)).then_some(LimitKey::Unauthenticated);
+        self.limit_keys().chain(unauthenticated).chain([LimitKey::Node])
     }
 }
 

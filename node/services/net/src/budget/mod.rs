@@ -30,7 +30,7 @@ pub struct Budgets {
     /// Limits how many heavy commands run at once.
     pub heavy_commands: heavy_commands::HeavyCommandLimiter,
     /// Limits how many connections use compression at once.
-    pub compressed: compressed::CompressionPermits,
+    pub compression_permits: compressed::CompressionPermits,
 }
 
 /// A limit that a client has reached.

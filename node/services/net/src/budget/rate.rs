@@ -9,7 +9,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::{Client, LimitKey};
-use crate::limits::CLIENTS_SWEPT_AT;
+use crate::limits::RATE_TABLE_SWEEP_THRESHOLD;
 
 /// The token buckets of one rate limit, by key.
 pub struct RateLimiter {
@@ -23,10 +23,10 @@ pub struct RateLimiter {
 
 impl RateLimiter {
     /// A bucket holds `burst` tokens (at least one), and takes `refill_time` to fill from empty.
-    pub fn new(at_once: u64, refilled_after: Duration) -> Self {
+    pub fn new(burst: u64, refill_time: Duration) -> Self {
         Self {
-            burst: at_once.max(1),
-            refill_time: refilled_after,
+            burst: burst.max(1),
+            refill_time,
             full_at: HashMap::new(),
             sweep_threshold: 0,
         }
@@ -34,8 +34,8 @@ impl RateLimiter {
 
     /// Returns the time until every bucket of the client has a token, or zero if each has a token now.
     pub fn wait_time(&self, client: Client) -> Duration {
-        let waits = client.limit_keys().filter_map(|payer| {
-            let full_at = *self.full_at.get(&payer)? + self.cost(payer, 1);
+        let waits = client.limit_keys().filter_map(|key| {
+            let full_at = *self.full_at.get(&key)? + self.cost(key, 1);
             Some(full_at.saturating_duration_since(Instant::now() + self.refill_time))
         });
         waits.max().unwrap_or_default()
@@ -43,34 +43,34 @@ impl RateLimiter {
 
     /// Charges all buckets of the client, even beyond their limit.
     pub fn charge(&mut self, client: Client, amount: u64) {
-        for payer in client.limit_keys() {
-            let (now, cost) = (Instant::now(), self.cost(payer, amount));
+        for key in client.limit_keys() {
+            let (now, cost) = (Instant::now(), self.cost(key, amount));
             self.sweep(now);
-            let full_at = self.full_at.entry(payer).or_insert(now);
+            let full_at = self.full_at.entry(key).or_insert(now);
             *full_at = now.max(*full_at) + cost;
         }
     }
 
     /// Refunds one token to the bucket of each key.
-    pub(crate) fn refund(&mut self, payers: impl Iterator<Item = LimitKey>) {
-        for payer in payers {
-            let cost = self.cost(payer, 1);
-            if let Some(full_at) = self.full_at.get_mut(&payer) {
+    pub(crate) fn refund(&mut self, keys: impl Iterator<Item = LimitKey>) {
+        for key in keys {
+            let cost = self.cost(key, 1);
+            if let Some(full_at) = self.full_at.get_mut(&key) {
                 *full_at = full_at.checked_sub(cost).unwrap_or(*full_at);
             }
         }
     }
 
     /// Returns the time in which the key's bucket refills by `amount` tokens.
-    fn cost(&self, payer: LimitKey, amount: u64) -> Duration {
-        let capacity = u128::from(self.burst) * u128::from(payer.host_multiplier());
+    fn cost(&self, key: LimitKey, amount: u64) -> Duration {
+        let capacity = u128::from(self.burst) * u128::from(key.host_multiplier());
         let nanos = self.refill_time.as_nanos() * u128::from(amount) / capacity;
         Duration::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX))
     }
 
     /// Evicts full buckets. Runs only when the table has doubled, so the amortized cost of a charge is low.
     fn sweep(&mut self, now: Instant) {
-        if self.full_at.len() >= self.sweep_threshold.max(CLIENTS_SWEPT_AT) {
+        if self.full_at.len() >= self.sweep_threshold.max(RATE_TABLE_SWEEP_THRESHOLD) {
             self.full_at.retain(|_, full_at| *full_at > now);
             self.sweep_threshold = 2 * self.full_at.len();
         }
@@ -83,24 +83,24 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn extra_addresses_do_not_exceed_the_network_rate_limit() {
-        let mut rate = RateLimiter::new(10, Duration::from_secs(1));
-        let mut granted = |client: fn(u16) -> Client| {
-            let grant = |client| rate.wait_time(client).is_zero().then(|| rate.charge(client, 1));
+        let mut limiter = RateLimiter::new(10, Duration::from_secs(1));
+        let mut count_granted = |client: fn(u16) -> Client| {
+            let grant = |client| limiter.wait_time(client).is_zero().then(|| limiter.charge(client, 1));
             (0..1_000).map(client).filter_map(grant).count()
         };
-        assert_eq!(granted(|_| Client::numbered(1, 0, 0)), 10);
-        assert_eq!(granted(|host| Client::numbered(2, 0, host)), 40);
-        assert_eq!(granted(|site| Client::numbered(3, site, 0)), 160);
-        assert_eq!(granted(|_| Client::Trusted), 1_000);
+        assert_eq!(count_granted(|_| Client::numbered(1, 0, 0)), 10);
+        assert_eq!(count_granted(|host| Client::numbered(2, 0, host)), 40);
+        assert_eq!(count_granted(|site| Client::numbered(3, site, 0)), 160);
+        assert_eq!(count_granted(|_| Client::Trusted), 1_000);
     }
 
     #[tokio::test(start_paused = true)]
     async fn inactive_clients_are_evicted() {
-        let mut rate = RateLimiter::new(10, Duration::from_secs(1));
+        let mut limiter = RateLimiter::new(10, Duration::from_secs(1));
         for provider in 0..4_000 {
-            rate.charge(Client::numbered(provider, 0, 0), 1);
+            limiter.charge(Client::numbered(provider, 0, 0), 1);
             tokio::time::advance(Duration::from_millis(1)).await;
         }
-        assert!(rate.full_at.len() <= CLIENTS_SWEPT_AT);
+        assert!(limiter.full_at.len() <= RATE_TABLE_SWEEP_THRESHOLD);
     }
 }

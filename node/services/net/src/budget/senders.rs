@@ -4,7 +4,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use super::limits::{
-    REFUSED_AT_ONCE, REFUSED_PAUSE_MAX, REFUSED_REFILLED_AFTER, SENT_BYTES_MAX, SENT_MESSAGES_MAX, SENT_REFILLED_AFTER,
+    REFUSED_BURST_MAX, REFUSED_PAUSE_MAX, REFUSED_REFILL_PERIOD, SENT_BYTES_MAX, SENT_MESSAGES_MAX, SENT_REFILL_PERIOD,
 };
 use super::{Client, RateLimiter, ReachedLimit};
 
@@ -14,15 +14,15 @@ pub struct SenderLimits(Mutex<Rates>);
 struct Rates {
     messages: RateLimiter,
     bytes: RateLimiter,
-    refused: RateLimiter,
+    refused_recipients: RateLimiter,
 }
 
 impl Default for SenderLimits {
     fn default() -> Self {
         Self(Mutex::new(Rates {
-            messages: RateLimiter::new(SENT_MESSAGES_MAX, SENT_REFILLED_AFTER),
-            bytes: RateLimiter::new(SENT_BYTES_MAX, SENT_REFILLED_AFTER),
-            refused: RateLimiter::new(REFUSED_AT_ONCE, REFUSED_REFILLED_AFTER),
+            messages: RateLimiter::new(SENT_MESSAGES_MAX, SENT_REFILL_PERIOD),
+            bytes: RateLimiter::new(SENT_BYTES_MAX, SENT_REFILL_PERIOD),
+            refused_recipients: RateLimiter::new(REFUSED_BURST_MAX, REFUSED_REFILL_PERIOD),
         }))
     }
 }
@@ -48,11 +48,11 @@ impl SenderLimits {
 
     /// Counts a refused recipient, and returns how long the session must pause. The pauses of a network add up, so opening more
     /// connections does not raise the network's rate.
-    pub fn count_refused(&self, client: Client) -> Duration {
+    pub fn count_refused_recipient(&self, client: Client) -> Duration {
         let mut rates = self.rates();
-        let pause = rates.refused.wait_time(client);
+        let pause = rates.refused_recipients.wait_time(client);
         if pause < REFUSED_PAUSE_MAX {
-            rates.refused.charge(client, 1);
+            rates.refused_recipients.charge(client, 1);
         }
         pause.min(REFUSED_PAUSE_MAX)
     }
@@ -87,7 +87,7 @@ mod tests {
         for _ in 0..7 * 24 * 6 {
             assert_eq!(senders.begin_message(relay), Ok(()));
             senders.count_bytes(relay, (2 << 30) / 6);
-            assert!((0..20).all(|_| senders.count_refused(relay).is_zero()));
+            assert!((0..20).all(|_| senders.count_refused_recipient(relay).is_zero()));
             advance(Duration::from_mins(10)).await;
         }
     }
@@ -95,10 +95,12 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn refused_recipient_limit_is_shared_and_refills_quickly() {
         let (senders, client) = (SenderLimits::default(), Client::numbered(0, 0, 0));
-        let pauses: Vec<_> = (0..5_000).map(|_| senders.count_refused(client).as_millis()).collect();
+        let pauses: Vec<_> = (0..5_000)
+            .map(|_| senders.count_refused_recipient(client).as_millis())
+            .collect();
         assert_eq!([99, 100, 199, 4_999].map(|at| pauses[at]), [0, 100, 10_000, 30_000]);
-        assert!(senders.count_refused(Client::numbered(0, 1, 0)).is_zero());
+        assert!(senders.count_refused_recipient(Client::numbered(0, 1, 0)).is_zero());
         advance(REFUSED_PAUSE_MAX).await;
-        assert!(senders.count_refused(client).is_zero());
+        assert!(senders.count_refused_recipient(client).is_zero());
     }
 }

@@ -15,9 +15,9 @@ use mailstore::front::Footprint;
 use tokio::time::Instant;
 
 use super::limits::{
-    CROWDED_DIVISOR, CROWDED_PERCENT, HOST_PERCENT, PROVIDER_PERCENT, ROOM_PER_UPLOAD_BYTE, SITE_PERCENT,
-    STRANGERS_PERCENT, UPLOAD_BUFFER_BYTES, UPLOAD_BYTES_PER_SECOND_MIN, UPLOAD_DISK_BYTES_MAX, UPLOAD_DISK_BYTES_MIN,
-    UPLOAD_LAG_MAX, UPLOAD_MEMORY_BYTES,
+    CROWDED_DIVISOR, CROWDED_PERCENT, HOST_PERCENT, PROVIDER_PERCENT, SITE_PERCENT, UNAUTHENTICATED_PERCENT,
+    UPLOAD_BUFFER_BYTES, UPLOAD_BYTES_PER_SECOND_MIN, UPLOAD_DISK_BYTES_MAX, UPLOAD_DISK_BYTES_MIN,
+    UPLOAD_FREE_SPACE_DIVISOR, UPLOAD_LAG_MAX, UPLOAD_MEMORY_BYTES,
 };
 use super::{Client, LimitKey, ReachedLimit};
 use crate::client_network::NetworkSize;
@@ -43,12 +43,12 @@ pub struct Upload {
     uploads: Uploads,
     client: Client,
     /// The charge for the message that is arriving.
-    current: Footprint,
+    current_charge: Footprint,
     /// The charge for the earlier messages.
-    earlier: Footprint,
+    earlier_charge: Footprint,
     /// The time at which the upload falls too far behind the minimum rate.
-    too_slow_at: Instant,
-    ends_at: Instant,
+    rate_deadline: Instant,
+    overall_deadline: Instant,
 }
 
 impl Default for Uploads {
@@ -63,15 +63,15 @@ impl Default for Uploads {
 
 impl Uploads {
     /// Begins a message that must be complete within `time_limit`, or refuses it.
-    pub fn begin(&self, client: Client, within: Duration) -> Result<Upload, ReachedLimit> {
+    pub fn begin(&self, client: Client, time_limit: Duration) -> Result<Upload, ReachedLimit> {
         let now = Instant::now();
         let mut upload = Upload {
             uploads: self.clone(),
             client,
-            current: Footprint::default(),
-            earlier: Footprint::default(),
-            too_slow_at: now + UPLOAD_LAG_MAX,
-            ends_at: now + within,
+            current_charge: Footprint::default(),
+            earlier_charge: Footprint::default(),
+            rate_deadline: now + UPLOAD_LAG_MAX,
+            overall_deadline: now + time_limit,
         };
         upload.charge(Footprint::default())?;
         Ok(upload)
@@ -79,7 +79,7 @@ impl Uploads {
 
     /// Sets the disk budget from the bytes that the node's shelves can take before they count as full.
     pub fn set_free_space(&self, free_bytes: u64) {
-        let bytes = free_bytes / ROOM_PER_UPLOAD_BYTE;
+        let bytes = free_bytes / UPLOAD_FREE_SPACE_DIVISOR;
         self.pools().disk.bytes_max = bytes.clamp(UPLOAD_DISK_BYTES_MIN, UPLOAD_DISK_BYTES_MAX);
     }
 
@@ -100,8 +100,8 @@ impl Uploads {
 impl Upload {
     /// Records received bytes, which extends the deadline.
     pub fn record_received(&mut self, bytes: usize) {
-        let earned = Duration::from_secs(bytes as u64) / UPLOAD_BYTES_PER_SECOND_MIN;
-        self.too_slow_at = (self.too_slow_at + earned).min(Instant::now() + UPLOAD_LAG_MAX);
+        let time_credit = Duration::from_secs(bytes as u64) / UPLOAD_BYTES_PER_SECOND_MIN;
+        self.rate_deadline = (self.rate_deadline + time_credit).min(Instant::now() + UPLOAD_LAG_MAX);
     }
 
     /// Charges the message's current footprint. After a refusal the caller aborts the message.
@@ -110,13 +110,13 @@ impl Upload {
         let memory_bytes = footprint.memory_bytes + UPLOAD_BUFFER_BYTES;
         if !pools
             .memory
-            .grow(self.client, &mut self.current.memory_bytes, memory_bytes)
+            .grow(self.client, &mut self.current_charge.memory_bytes, memory_bytes)
         {
             return Err(ReachedLimit::UploadMemory);
         }
         if !pools
             .disk
-            .grow(self.client, &mut self.current.disk_bytes, footprint.disk_bytes)
+            .grow(self.client, &mut self.current_charge.disk_bytes, footprint.disk_bytes)
         {
             return Err(ReachedLimit::UploadDisk);
         }
@@ -126,36 +126,36 @@ impl Upload {
     /// Completes the current message when more messages follow. The completed message remains charged with `retained`.
     pub fn next_message(&mut self, retained: Footprint) -> Result<(), ReachedLimit> {
         self.charge(retained)?;
-        let current = std::mem::take(&mut self.current);
+        let current = std::mem::take(&mut self.current_charge);
         let freed = current.memory_bytes - retained.memory_bytes;
         self.uploads.pools().memory.release(self.client, freed);
-        self.earlier.memory_bytes += retained.memory_bytes;
-        self.earlier.disk_bytes += current.disk_bytes;
+        self.earlier_charge.memory_bytes += retained.memory_bytes;
+        self.earlier_charge.disk_bytes += current.disk_bytes;
         Ok(())
     }
 
     /// Releases the charge of the current message, which was aborted. Earlier messages stay charged.
     pub fn release_message(&mut self) {
-        let charged = std::mem::take(&mut self.current);
+        let charged = std::mem::take(&mut self.current_charge);
         self.uploads.pools().release(self.client, charged);
     }
 
     /// Shortens the overall deadline.
-    pub fn shorten_deadline(&mut self, within: Duration) {
-        self.ends_at = self.ends_at.min(Instant::now() + within);
+    pub fn shorten_deadline(&mut self, time_limit: Duration) {
+        self.overall_deadline = self.overall_deadline.min(Instant::now() + time_limit);
     }
 
     /// Returns the time at which the session times out, unless more of the message arrives.
     pub fn deadline(&self) -> Instant {
-        self.too_slow_at.min(self.ends_at)
+        self.rate_deadline.min(self.overall_deadline)
     }
 }
 
 impl Drop for Upload {
     fn drop(&mut self) {
         let mut pools = self.uploads.pools();
-        pools.release(self.client, self.current);
-        pools.release(self.client, self.earlier);
+        pools.release(self.client, self.current_charge);
+        pools.release(self.client, self.earlier_charge);
     }
 }
 
@@ -167,18 +167,18 @@ impl Pools {
 }
 
 impl Pool {
-    fn charged_to(&self, payer: LimitKey) -> u64 {
-        self.charged.get(&payer).copied().unwrap_or(0)
+    fn charged_to(&self, key: LimitKey) -> u64 {
+        self.charged.get(&key).copied().unwrap_or(0)
     }
 
-    fn percent(&self, percent: u64) -> u64 {
+    fn percent_of_max(&self, percent: u64) -> u64 {
         self.bytes_max * percent / 100
     }
 
-    fn share(&self, payer: LimitKey, is_crowded: bool) -> u64 {
-        let percent = match payer {
+    fn share(&self, key: LimitKey, is_crowded: bool) -> u64 {
+        let percent = match key {
             LimitKey::Node => return self.bytes_max,
-            LimitKey::Unauthenticated => return self.percent(STRANGERS_PERCENT),
+            LimitKey::Unauthenticated => return self.percent_of_max(UNAUTHENTICATED_PERCENT),
             LimitKey::Account(_) => HOST_PERCENT,
             LimitKey::Network(network) => match network.size() {
                 NetworkSize::Host => HOST_PERCENT,
@@ -186,24 +186,24 @@ impl Pool {
                 NetworkSize::Provider => PROVIDER_PERCENT,
             },
         };
-        self.percent(percent) / if is_crowded { CROWDED_DIVISOR } else { 1 }
+        self.percent_of_max(percent) / if is_crowded { CROWDED_DIVISOR } else { 1 }
     }
 
     /// Raises the charge of one message to `new_charge`. Returns whether the budget allowed the increase.
-    fn grow(&mut self, client: Client, charged: &mut u64, wanted: u64) -> bool {
-        if wanted <= *charged {
+    fn grow(&mut self, client: Client, charged: &mut u64, new_charge: u64) -> bool {
+        if new_charge <= *charged {
             return true;
         }
-        let others = |payer| self.charged_to(payer) - *charged;
-        let is_crowded = others(LimitKey::Node) >= self.percent(CROWDED_PERCENT);
-        let is_full = |payer| others(payer) >= self.share(payer, is_crowded);
+        let charged_by_others = |key| self.charged_to(key) - *charged;
+        let is_crowded = charged_by_others(LimitKey::Node) >= self.percent_of_max(CROWDED_PERCENT);
+        let is_full = |key| charged_by_others(key) >= self.share(key, is_crowded);
         if client.limit_keys_and_totals().any(is_full) {
             return false;
         }
-        for payer in client.limit_keys_and_totals() {
-            *self.charged.entry(payer).or_default() += wanted - *charged;
+        for key in client.limit_keys_and_totals() {
+            *self.charged.entry(key).or_default() += new_charge - *charged;
         }
-        *charged = wanted;
+        *charged = new_charge;
         true
     }
 
@@ -211,10 +211,10 @@ impl Pool {
         if bytes == 0 {
             return;
         }
-        for payer in client.limit_keys_and_totals() {
-            match self.charged_to(payer) - bytes {
-                0 => self.charged.remove(&payer),
-                left => self.charged.insert(payer, left),
+        for key in client.limit_keys_and_totals() {
+            match self.charged_to(key) - bytes {
+                0 => self.charged.remove(&key),
+                remaining => self.charged.insert(key, remaining),
             };
         }
     }
@@ -277,18 +277,18 @@ mod tests {
     #[test]
     fn crowded_budget_leaves_space_for_other_senders_and_accounts() {
         let uploads = Uploads::default();
-        let greedy = |provider| fill(&uploads, |site| Client::numbered(provider, site, 0));
-        let _held: Vec<_> = (0..30).map(greedy).collect();
+        let fill_provider = |provider| fill(&uploads, |site| Client::numbered(provider, site, 0));
+        let _held: Vec<_> = (0..30).map(fill_provider).collect();
         let others = fill(&uploads, |provider| Client::numbered(30 + provider, 0, 0));
         assert_eq!(others.len(), 32);
-        let hall = fill(&uploads, |number| Client::Account(AccountId(number.into())));
-        assert_eq!(hall.len(), 256);
+        let account_uploads = fill(&uploads, |number| Client::Account(AccountId(number.into())));
+        assert_eq!(account_uploads.len(), 256);
     }
 
     #[test]
     fn disk_budget_tracks_free_space_and_admits_one_message_of_any_size() {
         let (uploads, client) = (Uploads::default(), Client::numbered(0, 0, 0));
-        let mut to_all = open(&uploads, client, 1 << 30).unwrap();
+        let mut broadcast = open(&uploads, client, 1 << 30).unwrap();
         assert!(open(&uploads, client, 1).is_ok());
         uploads.set_free_space(20 << 30);
         assert_eq!(open(&uploads, client, 1).err(), Some(ReachedLimit::UploadDisk));
@@ -297,7 +297,7 @@ mod tests {
             memory_bytes: 0,
             disk_bytes: 64 << 30,
         };
-        assert_eq!(to_all.charge(huge), Ok(()));
+        assert_eq!(broadcast.charge(huge), Ok(()));
         assert!(open(&uploads, client, 0).is_ok(), "a small message needs no upload");
     }
 
@@ -305,17 +305,20 @@ mod tests {
     fn the_messages_of_one_command_add_up() {
         let uploads = Uploads::default();
         let mut upload = open(&uploads, ANN, 0).unwrap();
-        let kept = Footprint {
+        let retained = Footprint {
             memory_bytes: 100,
             disk_bytes: 64 << 20,
         };
-        assert_eq!((0..500).take_while(|_| upload.next_message(kept).is_ok()).count(), 77);
+        assert_eq!(
+            (0..500).take_while(|_| upload.next_message(retained).is_ok()).count(),
+            77
+        );
         drop(upload);
         assert_eq!(uploads.total_charge(), Footprint::default());
     }
 
     /// Returns the minutes until a message times out, if `bytes(minute)` bytes arrive in each minute.
-    async fn minutes(bytes: fn(usize) -> usize) -> usize {
+    async fn minutes_until_timeout(bytes: fn(usize) -> usize) -> usize {
         let mut upload = open(&Uploads::default(), ANN, 0).unwrap();
         let mut minute = 0;
         while Instant::now() < upload.deadline() {
@@ -330,8 +333,11 @@ mod tests {
     async fn minimum_rate_allows_a_throttled_phone_but_not_a_trickle() {
         // 32 kbit/s, and five minutes of each hour in a tunnel.
         let phone = |minute| if minute % 60 < 5 { 0 } else { 60 * 4_000 };
-        assert_eq!(minutes(phone).await, 360);
+        assert_eq!(minutes_until_timeout(phone).await, 360);
         assert!((0..360).map(phone).sum::<usize>() > 64 << 20);
-        assert_eq!(minutes(|minute| if minute == 0 { 60 << 20 } else { 60 }).await, 11);
+        assert_eq!(
+            minutes_until_timeout(|minute| if minute == 0 { 60 << 20 } else { 60 }).await,
+            11
+        );
     }
 }

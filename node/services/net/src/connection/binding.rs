@@ -19,7 +19,7 @@ pub struct Bindings {
 
 impl Bindings {
     /// Extracts the bindings. Must be called after the handshake.
-    pub(super) fn of(tls: &ServerConnection, certificate: Option<Arc<CertifiedKey>>) -> Option<Self> {
+    pub(super) fn from_session(tls: &ServerConnection, certificate: Option<Arc<CertifiedKey>>) -> Option<Self> {
         if tls.protocol_version() != Some(ProtocolVersion::TLSv1_3) {
             return None;
         }
@@ -34,23 +34,23 @@ impl Bindings {
     pub fn data(&self, kind: &str) -> Option<Vec<u8>> {
         match kind {
             "tls-exporter" => Some(self.exporter.to_vec()),
-            "tls-server-end-point" => end_point(self.certificate.as_ref()?.cert.first()?),
+            "tls-server-end-point" => server_end_point_hash(self.certificate.as_ref()?.cert.first()?),
             _ => None,
         }
     }
 }
 
 /// Hashes a certificate with the hash function of its signature algorithm (RFC 5929 section 4.1).
-fn end_point(certificate: &[u8]) -> Option<Vec<u8>> {
-    let (_, read) = parse_x509_certificate(certificate).ok()?;
+fn server_end_point_hash(certificate: &[u8]) -> Option<Vec<u8>> {
+    let (_, parsed) = parse_x509_certificate(certificate).ok()?;
     // The OIDs of RSA and ECDSA signatures. SHA-1 is replaced by SHA-256.
-    let function = match read.signature_algorithm.algorithm.to_id_string().as_str() {
+    let hash_algorithm = match parsed.signature_algorithm.algorithm.to_id_string().as_str() {
         "1.2.840.113549.1.1.5" | "1.2.840.10045.4.1" | "1.2.840.113549.1.1.11" | "1.2.840.10045.4.3.2" => &SHA256,
         "1.2.840.113549.1.1.12" | "1.2.840.10045.4.3.3" => &SHA384,
         "1.2.840.113549.1.1.13" | "1.2.840.10045.4.3.4" => &SHA512,
         _ => return None,
     };
-    Some(digest(function, certificate).as_ref().to_vec())
+    Some(digest(hash_algorithm, certificate).as_ref().to_vec())
 }
 
 #[cfg(test)]
@@ -68,7 +68,7 @@ mod tests {
         ] {
             let key = KeyPair::generate_for(algorithm).unwrap();
             let certificate = CertificateParams::default().self_signed(&key).unwrap();
-            assert_eq!(end_point(certificate.der()).map(|hash| hash.len()), bytes);
+            assert_eq!(server_end_point_hash(certificate.der()).map(|hash| hash.len()), bytes);
         }
     }
 }

@@ -16,7 +16,7 @@ use tokio_rustls::server::TlsStream;
 use super::{Connection, Duplex};
 use crate::abortable::AbortableStream;
 use crate::connection::limits::{
-    ACKNOWLEDGED_PAUSE_MIN, ACKNOWLEDGED_WITHIN, CLIENT_ENDS_WITHIN, FIN_AFTER_ALERT_WITHIN,
+    CLIENT_CLOSE_TIMEOUT, FIN_AFTER_ALERT_TIMEOUT, FINAL_ACK_POLL_INTERVAL_MIN, FINAL_ACK_TIMEOUT,
 };
 
 /// An operating system socket.
@@ -80,16 +80,16 @@ impl Connection {
 
     /// Whether the peer closes the connection now, having received all data that was sent. Nothing can be sent afterwards.
     pub async fn ends_cleanly(&mut self) -> bool {
-        let read = timeout(CLIENT_ENDS_WITHIN, self.read(&mut BytesMut::new(), 1)).await;
+        let read = timeout(CLIENT_CLOSE_TIMEOUT, self.read(&mut BytesMut::new(), 1)).await;
         if self.is_broken || !matches!(read, Ok(Ok(0) | Err(_))) {
             return false;
         }
-        timeout(ACKNOWLEDGED_WITHIN, self.shutdown_write()).await == Ok(true)
+        timeout(FINAL_ACK_TIMEOUT, self.shutdown_write()).await == Ok(true)
     }
 
     async fn shutdown_write(&mut self) -> bool {
         if let Some(Socket::Tcp(tcp)) = self.socket() {
-            match timeout(FIN_AFTER_ALERT_WITHIN, tcp.peek(&mut [0])).await {
+            match timeout(FIN_AFTER_ALERT_TIMEOUT, tcp.peek(&mut [0])).await {
                 Ok(Ok(0)) => {}
                 Ok(_) => return false,
                 // The peer has closed only the TLS session, and waits for our `close_notify`.
@@ -109,7 +109,7 @@ async fn closes_without_error(tcp: &TcpStream) -> bool {
     // Bypass TLS: a peer that has closed would answer an alert with a reset. This fails only if the socket is CLOSED already.
     let _ = shutdown(tcp.as_raw_fd(), Shutdown::Write);
     // A socket has a peer address until it is CLOSED. No event announces that state, so poll.
-    let mut pause = ACKNOWLEDGED_PAUSE_MIN;
+    let mut pause = FINAL_ACK_POLL_INTERVAL_MIN;
     while tcp.peer_addr().is_ok() {
         sleep(pause).await;
         pause *= 2;
@@ -129,22 +129,22 @@ mod tests {
     async fn pair() -> (std::net::TcpStream, Connection) {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let client = std::net::TcpStream::connect(listener.local_addr().unwrap()).unwrap();
-        let (stream, from) = listener.accept().await.unwrap();
-        (client, Connection::plain(stream, Peer::Ip(from.ip()), None))
+        let (stream, peer_address) = listener.accept().await.unwrap();
+        (client, Connection::plain(stream, Peer::Ip(peer_address.ip()), None))
     }
 
     #[tokio::test]
     async fn close_is_clean_only_if_the_peer_read_everything() {
-        for (read, expected) in [(3, true), (2, false)] {
-            let (theirs, ours) = std::os::unix::net::UnixStream::pair().unwrap();
-            ours.set_nonblocking(true).unwrap();
-            let local = Connection::plain(UnixStream::from_std(ours).unwrap(), Peer::Local, None);
+        for (bytes_read, expected) in [(3, true), (2, false)] {
+            let (client_side, server_side) = std::os::unix::net::UnixStream::pair().unwrap();
+            server_side.set_nonblocking(true).unwrap();
+            let local = Connection::plain(UnixStream::from_std(server_side).unwrap(), Peer::Local, None);
             let (client, remote) = pair().await;
-            let both: [(Box<dyn Read>, _); 2] = [(Box::new(client), remote), (Box::new(theirs), local)];
-            for (mut client, mut connection) in both {
+            let pairs: [(Box<dyn Read>, _); 2] = [(Box::new(client), remote), (Box::new(client_side), local)];
+            for (mut client, mut connection) in pairs {
                 assert!(connection.is_peer_waiting());
                 connection.write_all(b"250").await.unwrap();
-                client.read_exact(&mut vec![0; read]).unwrap();
+                client.read_exact(&mut vec![0; bytes_read]).unwrap();
                 drop(client);
                 assert_eq!(connection.read(&mut BytesMut::new(), 1).await.is_ok(), expected);
                 assert_eq!(connection.ends_cleanly().await, expected);

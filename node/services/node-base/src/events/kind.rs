@@ -270,11 +270,11 @@ mod tests {
     fn documented_event_kinds_match_the_enum() {
         let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/admin/events.md");
         let page = std::fs::read_to_string(page).unwrap();
-        let told = page
+        let documented = page
             .lines()
             .filter_map(|line| line.strip_prefix("### `")?.strip_suffix('`'));
-        let told: std::collections::BTreeSet<_> = told.collect();
-        assert_eq!(told, EventKind::ALL.iter().map(|kind| kind.as_str()).collect());
+        let documented: std::collections::BTreeSet<_> = documented.collect();
+        assert_eq!(documented, EventKind::ALL.iter().map(|kind| kind.as_str()).collect());
     }
 
     #[test]

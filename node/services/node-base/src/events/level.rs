@@ -18,8 +18,8 @@ impl AllowedLevel {
     /// does not count as a rise.
     pub fn update(&self, allowed: &LevelMark) -> Option<String> {
         let mut last_seen = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let before = last_seen.replace(allowed.clone());
-        let has_risen = before.is_some_and(|before| before.level < allowed.level);
+        let previous = last_seen.replace(allowed.clone());
+        let has_risen = previous.is_some_and(|previous| previous.level < allowed.level);
         has_risen.then(|| format!("the groups of the cluster take up {allowed}"))
     }
 }
@@ -32,16 +32,16 @@ mod tests {
 
     #[test]
     fn only_a_level_raise_is_reported_and_only_once() {
-        let mark = |level, program: &str| LevelMark {
+        let mark = |level, release: &str| LevelMark {
             level: Level(level),
-            program: program.to_owned(),
+            release: release.to_owned(),
         };
         let (first, second) = (mark(1, "0.2.0"), mark(2, "0.3.0"));
         let allowed = AllowedLevel::default();
         assert_eq!((allowed.last_seen(), allowed.update(&first)), (None, None));
-        let told = allowed.update(&second).unwrap();
+        let event_text = allowed.update(&second).unwrap();
         assert_eq!(
-            told,
+            event_text,
             "the groups of the cluster take up level 2, which needs holdfast 0.3.0 or later"
         );
         assert_eq!(

@@ -14,7 +14,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use cluster_directory::limits::{EVENT_EVIDENCE_MAX, EVENTS_AT_ONCE_MAX};
+use cluster_directory::limits::{EVENT_EVIDENCE_MAX, EVENTS_BATCH_MAX};
 use cluster_directory::{AppendEvents, ChangeError, Directory, Event, Rejection, Subject};
 use mail_model::NodeId;
 use tokio::sync::watch;
@@ -24,10 +24,10 @@ use tokio::time::{sleep, timeout};
 pub use self::kind::EventKind;
 pub use self::level::AllowedLevel;
 use crate::clock::now_ms;
-use crate::limits::{EVENTS_RETRY_EVERY, EVENTS_SAVED_WITHIN, EVENTS_SERIES_WITHIN, EVENTS_WAITING_MAX};
+use crate::limits::{EVENTS_PENDING_MAX, EVENTS_RETRY_INTERVAL, EVENTS_SAVE_TIMEOUT, EVENTS_SERIES_WINDOW};
 
 /// The file of pending events in the state directory.
-const FILE: &str = "untold-events";
+const PENDING_EVENTS_FILE: &str = "untold-events";
 
 /// A cheap handle to the queue of pending events.
 #[derive(Clone)]
@@ -39,7 +39,7 @@ struct Inner {
     node: NodeId,
     file: PathBuf,
     /// The event of the open series, which collects further lines. Lock this mutex before `queue`.
-    series: Mutex<Option<Event>>,
+    open_series: Mutex<Option<Event>>,
     queue: Mutex<VecDeque<Event>>,
     /// The queue length, for tasks that wait for new events or for an empty queue.
     queue_len: watch::Sender<usize>,
@@ -48,17 +48,17 @@ struct Inner {
 impl Journal {
     /// Loads the events that an earlier process of this node left pending.
     pub fn open(state_dir: &Path, node: NodeId) -> Self {
-        let file = state_dir.join(FILE);
-        let queue = VecDeque::from(read(&file));
-        let waiting = watch::Sender::new(queue.len());
+        let file = state_dir.join(PENDING_EVENTS_FILE);
+        let queue = VecDeque::from(read_pending(&file));
+        let queue_len = watch::Sender::new(queue.len());
         let queue = Mutex::new(queue);
         Self {
             inner: Arc::new(Inner {
                 node,
                 file,
-                series: Mutex::default(),
+                open_series: Mutex::default(),
                 queue,
-                queue_len: waiting,
+                queue_len,
             }),
         }
     }
@@ -77,25 +77,25 @@ impl Journal {
         evidence: Vec<String>,
     ) {
         self.end_series();
-        self.enqueue(self.event(kind, subject, text.into(), evidence));
+        self.enqueue(self.build_event(kind, subject, text.into(), evidence));
     }
 
     /// Records one line about this node. Lines that follow soon with the same `text` are added to the same event, so that a
     /// script with thousands of changes does not push all other events out of the journal.
     pub fn record_in_series(&self, kind: EventKind, text: String, line: String) {
-        let event = self.event(kind, Subject::Node(self.inner.node), text, vec![line]);
-        let mut series = self.series();
-        if let Some(open) = series.as_mut()
-            && open.text == event.text
-            && open.evidence.len() < EVENT_EVIDENCE_MAX
+        let event = self.build_event(kind, Subject::Node(self.inner.node), text, vec![line]);
+        let mut series = self.lock_series();
+        if let Some(open_event) = series.as_mut()
+            && open_event.text == event.text
+            && open_event.evidence.len() < EVENT_EVIDENCE_MAX
         {
-            open.evidence.extend(event.evidence);
-        } else if let Some(before) = series.replace(event) {
-            self.enqueue(before);
+            open_event.evidence.extend(event.evidence);
+        } else if let Some(previous_event) = series.replace(event) {
+            self.enqueue(previous_event);
         } else {
             let journal = self.clone();
             tokio::spawn(async move {
-                sleep(EVENTS_SERIES_WITHIN).await;
+                sleep(EVENTS_SERIES_WINDOW).await;
                 journal.end_series();
             });
         }
@@ -103,17 +103,17 @@ impl Journal {
 
     /// Closes the open series and queues its event.
     pub fn end_series(&self) {
-        if let Some(event) = self.series().take() {
+        if let Some(event) = self.lock_series().take() {
             self.enqueue(event);
         }
     }
 
-    fn series(&self) -> MutexGuard<'_, Option<Event>> {
-        self.inner.series.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock_series(&self) -> MutexGuard<'_, Option<Event>> {
+        self.inner.open_series.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Builds an event, counts it, and logs it.
-    fn event(&self, kind: EventKind, subject: Subject, text: String, evidence: Vec<String>) -> Event {
+    fn build_event(&self, kind: EventKind, subject: Subject, text: String, evidence: Vec<String>) -> Event {
         let name = kind.as_str();
         metrics::counter!("holdfast_events_total", "kind" => name).increment(1);
         if kind.is_problem() {
@@ -133,7 +133,7 @@ impl Journal {
 
     fn enqueue(&self, event: Event) {
         let mut queue = self.queue();
-        if queue.len() >= EVENTS_WAITING_MAX {
+        if queue.len() >= EVENTS_PENDING_MAX {
             // Drop the newest event: the oldest ones show how the problem began.
             metrics::counter!("holdfast_events_lost_total").increment(1);
             return;
@@ -145,11 +145,11 @@ impl Journal {
     /// Sends pending events to the directory, with retries. Never returns.
     pub async fn run(self, directory: Directory) {
         let mut queue_len = self.inner.queue_len.subscribe();
-        let mut saving = None;
+        let mut save_task = None;
         loop {
             // The wait cannot fail, because `self` owns the sender.
-            let _ = queue_len.wait_for(|waiting| *waiting > 0).await;
-            self.save(&mut saving).await;
+            let _ = queue_len.wait_for(|len| *len > 0).await;
+            self.save(&mut save_task).await;
             while let Some(command) = self.next_batch() {
                 let count = command.events.len();
                 match directory.change(command).await {
@@ -160,12 +160,12 @@ impl Journal {
                     }
                     Err(error) => {
                         tracing::debug!(%error, "failed to send events to the journal, will retry");
-                        sleep(EVENTS_RETRY_EVERY).await;
-                        self.save(&mut saving).await;
+                        sleep(EVENTS_RETRY_INTERVAL).await;
+                        self.save(&mut save_task).await;
                     }
                 }
             }
-            self.save(&mut saving).await;
+            self.save(&mut save_task).await;
         }
     }
 
@@ -177,7 +177,7 @@ impl Journal {
     /// Waits until all recorded events are in the journal. Cancel safe.
     pub async fn flushed(&self) {
         self.end_series();
-        let _ = self.inner.queue_len.subscribe().wait_for(|waiting| *waiting == 0).await;
+        let _ = self.inner.queue_len.subscribe().wait_for(|len| *len == 0).await;
     }
 
     fn queue(&self) -> MutexGuard<'_, VecDeque<Event>> {
@@ -185,7 +185,7 @@ impl Journal {
     }
 
     fn next_batch(&self) -> Option<AppendEvents> {
-        let events: Vec<Event> = self.queue().iter().take(EVENTS_AT_ONCE_MAX).cloned().collect();
+        let events: Vec<Event> = self.queue().iter().take(EVENTS_BATCH_MAX).cloned().collect();
         (!events.is_empty()).then_some(AppendEvents { events })
     }
 
@@ -197,23 +197,23 @@ impl Journal {
 
     /// Saves the pending events to the file. A hung state directory blocks one thread, and delays events only briefly.
     async fn save(&self, previous_save: &mut Option<JoinHandle<()>>) {
-        if previous_save.as_ref().is_some_and(|saving| !saving.is_finished()) {
+        if previous_save.as_ref().is_some_and(|save_task| !save_task.is_finished()) {
             return;
         }
         let journal = self.clone();
-        let saving = previous_save.insert(spawn_blocking(move || {
+        let save_task = previous_save.insert(spawn_blocking(move || {
             let events = journal.pending();
             let file = &journal.inner.file;
-            if let Err(error) = write(file, events) {
+            if let Err(error) = write_pending(file, events) {
                 tracing::warn!(file = %file.display(), %error, "failed to save pending events; a restart would lose them");
             }
         }));
-        let _ = timeout(EVENTS_SAVED_WITHIN, saving).await;
+        let _ = timeout(EVENTS_SAVE_TIMEOUT, save_task).await;
     }
 }
 
 /// Writes the file. A file that a crash truncates fails to parse, and is ignored.
-fn write(file: &Path, events: Vec<Event>) -> io::Result<()> {
+fn write_pending(file: &Path, events: Vec<Event>) -> io::Result<()> {
     if !events.is_empty() {
         return std::fs::write(file, AppendEvents { events }.to_bytes());
     }
@@ -223,14 +223,14 @@ fn write(file: &Path, events: Vec<Event>) -> io::Result<()> {
     }
 }
 
-fn read(file: &Path) -> Vec<Event> {
-    let read = match std::fs::read(file) {
+fn read_pending(file: &Path) -> Vec<Event> {
+    let parsed = match std::fs::read(file) {
         Ok(bytes) => AppendEvents::from_bytes(&bytes),
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Vec::new(),
         Err(error) => Err(error.to_string()),
     };
-    match read {
-        Ok(waiting) => waiting.events,
+    match parsed {
+        Ok(pending) => pending.events,
         Err(error) => {
             tracing::warn!(file = %file.display(), error, "failed to read the pending events from before the restart");
             Vec::new()
@@ -248,7 +248,7 @@ mod tests {
         journal.pending().into_iter().map(|event| event.text).collect()
     }
 
-    fn note(journal: &Journal, text: &str) {
+    fn record_event(journal: &Journal, text: &str) {
         journal.record(EventKind::NodeStarted, Subject::Group(GroupId(1)), text);
     }
 
@@ -257,8 +257,8 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let open = || Journal::open(dir.path(), NodeId([1; 16]));
         let first = open();
-        note(&first, "one");
-        note(&first, "two");
+        record_event(&first, "one");
+        record_event(&first, "two");
         first.save(&mut None).await;
         let second = open();
         assert_eq!(texts(&second), ["one", "two"]);
@@ -268,23 +268,23 @@ mod tests {
         second.remove_sent(1);
         second.save(&mut None).await;
         second.flushed().await;
-        assert!(!dir.path().join(FILE).exists() && texts(&open()).is_empty());
+        assert!(!dir.path().join(PENDING_EVENTS_FILE).exists() && texts(&open()).is_empty());
     }
 
     #[test]
     fn truncated_pending_file_is_ignored() {
         let dir = tempfile::tempdir().unwrap();
-        let file = dir.path().join(FILE);
+        let file = dir.path().join(PENDING_EVENTS_FILE);
         std::fs::write(&file, [1, 0x81, 0x82]).unwrap();
-        assert!(read(&file).is_empty());
+        assert!(read_pending(&file).is_empty());
     }
 
     #[test]
     fn full_queue_keeps_the_oldest_events() {
         let dir = tempfile::tempdir().unwrap();
         let journal = Journal::open(dir.path(), NodeId([1; 16]));
-        (0..EVENTS_WAITING_MAX + 5).for_each(|number| note(&journal, &number.to_string()));
+        (0..EVENTS_PENDING_MAX + 5).for_each(|number| record_event(&journal, &number.to_string()));
         let texts = texts(&journal);
-        assert_eq!((texts.len(), texts[0].as_str()), (EVENTS_WAITING_MAX, "0"));
+        assert_eq!((texts.len(), texts[0].as_str()), (EVENTS_PENDING_MAX, "0"));
     }
 }

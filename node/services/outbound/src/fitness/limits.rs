@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 /// How often a node checks the PTR record and the HELO name of its sender addresses.
-pub const FIT_SENDERS_EVERY: Duration = Duration::from_secs(300);
+pub const SENDER_CHECK_INTERVAL: Duration = Duration::from_secs(300);
 /// The check interval while any of the addresses is unusable.
-pub const UNFIT_SENDERS_EVERY: Duration = Duration::from_secs(5);
+pub const UNFIT_SENDER_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
 mail_model::limits_table!("node":
-    FIT_SENDERS_EVERY, UNFIT_SENDERS_EVERY,
+    SENDER_CHECK_INTERVAL as "FIT_SENDERS_EVERY", UNFIT_SENDER_CHECK_INTERVAL as "UNFIT_SENDERS_EVERY",
 );

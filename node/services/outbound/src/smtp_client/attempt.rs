@@ -21,10 +21,10 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 
 use super::Inner;
 use super::connection::{Connection, ConnectionParams, Connector, Via, is_expired};
-use super::error::{ConnectionError, local_result, refused, remote_result, unmet_requirement};
-use super::limits::{ADDRESSES_TRIED_MAX, PUT_OFF_MIN, SERVERS_TRIED_MAX};
+use super::error::{ConnectionError, local_result, refusal_result, remote_result, unmet_requirement};
+use super::limits::{ADDRESSES_TRIED_MAX, DEFER_DELAY_MIN, SERVERS_TRIED_MAX};
 use super::routes::MxHost;
-use super::scheduler::{Denied, HostLimits, Lease};
+use super::scheduler::{HostLimits, Lease, LeaseDenied};
 use super::tls::TlsRequirement;
 use crate::message::{Attempt, ClaimedMessage, NotTried, Protection, Remote, Verdict};
 
@@ -77,7 +77,7 @@ pub(super) async fn attempt_delivery(client: &Inner, message: &ClaimedMessage) -
         in_transaction: &in_transaction,
     };
     let claim_expired = async {
-        wait_for_expiry(message.claim.clone()).await;
+        wait_for_expiry(message.claim_expiry.clone()).await;
         if in_transaction.load(Ordering::Relaxed) {
             std::future::pending::<()>().await;
         }
@@ -87,14 +87,14 @@ pub(super) async fn attempt_delivery(client: &Inner, message: &ClaimedMessage) -
         _ = attempt.run() => {}
         () = claim_expired => {}
     }
-    attempt.report()
+    attempt.into_results()
 }
 
 async fn wait_for_expiry(mut claim: watch::Receiver<Instant>) {
     while !is_expired(&claim) {
-        let end = *claim.borrow_and_update();
-        if let Ok(Err(_)) = timeout_at(end, claim.changed()).await {
-            sleep_until(end).await;
+        let expiry = *claim.borrow_and_update();
+        if let Ok(Err(_)) = timeout_at(expiry, claim.changed()).await {
+            sleep_until(expiry).await;
         }
     }
 }
@@ -103,12 +103,12 @@ impl<'a> DeliveryAttempt<'a> {
     async fn run(&mut self) -> ControlFlow<()> {
         let smarthosts = Vec::from_iter(self.client.config.smarthosts_for(&self.message.host));
         match smarthosts.is_empty() {
-            true => self.by_mx().await,
-            false => self.by_smarthosts(smarthosts).await,
+            true => self.deliver_via_mx().await,
+            false => self.deliver_via_smarthosts(smarthosts).await,
         }
     }
 
-    fn report(self) -> Result<Vec<Attempt>, NotTried> {
+    fn into_results(self) -> Result<Vec<Attempt>, NotTried> {
         let has_final = self
             .attempts
             .iter()
@@ -116,19 +116,19 @@ impl<'a> DeliveryAttempt<'a> {
             .any(|attempt| attempt.verdict != Verdict::Deferred);
         let delay = self
             .retry_after
-            .or(is_expired(&self.message.claim).then_some(PUT_OFF_MIN));
+            .or(is_expired(&self.message.claim_expiry).then_some(DEFER_DELAY_MIN));
         if let Some(retry_after) = delay.filter(|_| !has_final && self.servers_tried == 0) {
             return Err(NotTried { retry_after });
         }
-        let unasked = || local_result(StatusCode(4, 4, 2), "the connection ended before this recipient");
+        let not_offered = || local_result(StatusCode(4, 4, 2), "the connection ended before this recipient");
         Ok(self
             .attempts
             .into_iter()
-            .map(|attempt| attempt.unwrap_or_else(unasked))
+            .map(|attempt| attempt.unwrap_or_else(not_offered))
             .collect())
     }
 
-    async fn by_smarthosts(&mut self, smarthosts: Vec<&'a Smarthost>) -> ControlFlow<()> {
+    async fn deliver_via_smarthosts(&mut self, smarthosts: Vec<&'a Smarthost>) -> ControlFlow<()> {
         let Inner {
             config,
             routes,
@@ -138,24 +138,24 @@ impl<'a> DeliveryAttempt<'a> {
         for smarthost in smarthosts {
             let addresses = match &smarthost.host {
                 Host::Literal(address) => Ok(vec![*address]),
-                Host::Domain(name) => routes.smarthost(name).await,
+                Host::Domain(name) => routes.smarthost_addresses(name).await,
             };
             let index = config.smarthosts.iter().take_while(|other| *other != smarthost).count();
             for address in addresses
                 .map_err(|attempt| self.record_for_all(&attempt))
                 .unwrap_or_default()
             {
-                let demand = match smarthost.tls {
+                let tls_requirement = match smarthost.tls {
                     SmarthostTls::Starttls | SmarthostTls::Implicit => TlsRequirement::Verified,
                     SmarthostTls::Optional => TlsRequirement::Opportunistic,
                 };
-                let (name, way) = (smarthost.name(), Via::Smarthost(index));
+                let (name, via) = (smarthost.name(), Via::Smarthost(index));
                 let endpoint = Endpoint {
                     address: SocketAddr::new(address, smarthost.port),
                     params: ConnectionParams {
                         name,
-                        tls_requirement: demand,
-                        via: way,
+                        tls_requirement,
+                        via,
                     },
                     helo: service_name,
                     smarthost: Some(smarthost),
@@ -166,14 +166,14 @@ impl<'a> DeliveryAttempt<'a> {
         Continue(())
     }
 
-    async fn by_mx(&mut self) -> ControlFlow<()> {
+    async fn deliver_via_mx(&mut self) -> ControlFlow<()> {
         let routes = &self.client.routes;
         let domain = match &self.message.host {
             Host::Domain(domain) => domain,
             Host::Literal(address) => {
-                let host = routes.literal(*address);
-                return match host.is_ourselves || host.is_loopback {
-                    true => self.end_with(&self.loop_failure()),
+                let host = routes.literal_host(*address);
+                return match host.is_own_cluster || host.is_loopback {
+                    true => self.finish_with(&self.loop_failure()),
                     false => {
                         self.try_host(&address.to_string(), &host, TlsRequirement::Opportunistic, true)
                             .await
@@ -181,48 +181,59 @@ impl<'a> DeliveryAttempt<'a> {
                 };
             }
         };
-        let route = match routes.of(domain).await {
+        let route = match routes.route_for(domain).await {
             Ok(route) => route,
-            Err(attempt) => return self.end_with(&attempt),
+            Err(attempt) => return self.finish_with(&attempt),
         };
-        for (rank, equals) in route.hosts.chunk_by(|one, next| one.0 == next.0).enumerate() {
-            let look_ups = equals.iter().map(async |(_, name)| (name, routes.mx_host(name).await));
-            let mut hosts = join_all(look_ups).await;
+        for (rank, same_preference) in route.hosts.chunk_by(|one, next| one.0 == next.0).enumerate() {
+            let lookups = same_preference
+                .iter()
+                .map(async |(_, name)| (name, routes.mx_host(name).await));
+            let mut hosts = join_all(lookups).await;
             // RFC 5321 5.1: only hosts that are preferred over our own host bring the message closer to its destination.
             if hosts
                 .iter()
-                .any(|(_, host)| host.as_ref().is_ok_and(|host| host.is_ourselves))
+                .any(|(_, host)| host.as_ref().is_ok_and(|host| host.is_own_cluster))
             {
                 if rank == 0 {
-                    return self.end_with(&self.loop_failure());
+                    return self.finish_with(&self.loop_failure());
                 }
                 break;
             }
             hosts.shuffle(&mut rand::rng());
             for (name, host) in hosts {
                 match host.and_then(|host| Ok((route.tls_requirement(name, &host)?, host))) {
-                    Ok((demand, host)) => self.try_host(name.as_str(), &host, demand, route.is_implicit).await?,
+                    Ok((tls_requirement, host)) => {
+                        self.try_host(name.as_str(), &host, tls_requirement, route.is_implicit)
+                            .await?
+                    }
                     Err(attempt) => self.record_for_all(&attempt),
                 }
             }
         }
-        if let Some(dead_end) = self.permanent_failure.take() {
+        if let Some(failure) = self.permanent_failure.take() {
             for attempt in &mut self.attempts {
-                attempt.get_or_insert_with(|| dead_end.clone());
+                attempt.get_or_insert_with(|| failure.clone());
             }
         }
         Continue(())
     }
 
     /// Tries each address of one host. `is_implicit_mx` means that the domain has no MX record and is its own mail host.
-    async fn try_host(&mut self, name: &str, host: &MxHost, demand: TlsRequirement, is_only: bool) -> ControlFlow<()> {
+    async fn try_host(
+        &mut self,
+        name: &str,
+        host: &MxHost,
+        tls_requirement: TlsRequirement,
+        is_implicit_mx: bool,
+    ) -> ControlFlow<()> {
         if host.is_loopback {
             let reason = format!("the mail server {name} has only a loopback or unspecified address");
             self.permanent_failure = Some(local_result(StatusCode(5, 4, 6), reason));
             return Continue(());
         }
         if host.addresses.is_empty() {
-            self.record_for_all(&match is_only {
+            self.record_for_all(&match is_implicit_mx {
                 true => local_result(
                     StatusCode(5, 1, 2),
                     format!("{name} has neither an MX record nor a usable address"),
@@ -233,7 +244,7 @@ impl<'a> DeliveryAttempt<'a> {
         }
         let sources = self.client.fitness.addresses();
         let Some(helo) = self.client.helo.as_ref().filter(|_| !sources.is_empty()) else {
-            self.retry_after = Some(PUT_OFF_MIN);
+            self.retry_after = Some(DEFER_DELAY_MIN);
             return Break(());
         };
         for address in &host.addresses {
@@ -242,13 +253,13 @@ impl<'a> DeliveryAttempt<'a> {
                 self.record_for_all(&local_result(StatusCode(4, 4, 4), reason));
                 continue;
             };
-            let (name, demand, way) = (name.to_owned(), demand.clone(), Via::Mx(source));
+            let (name, tls_requirement, via) = (name.to_owned(), tls_requirement.clone(), Via::Mx(source));
             let endpoint = Endpoint {
                 address: SocketAddr::new(*address, Listener::Smtp.standard_port()),
                 params: ConnectionParams {
                     name,
-                    tls_requirement: demand,
-                    via: way,
+                    tls_requirement,
+                    via,
                 },
                 helo,
                 smarthost: None,
@@ -260,34 +271,38 @@ impl<'a> DeliveryAttempt<'a> {
 
     async fn try_endpoint(&mut self, endpoint: &Endpoint<'_>) -> ControlFlow<()> {
         let client = self.client;
-        let share = HostLimits {
-            connections: endpoint
+        let host_limits = HostLimits {
+            connections_max: endpoint
                 .smarthost
                 .map_or(client.mx_connections, |_| client.smarthost_connections),
-            is_for_all: endpoint.smarthost.is_some_and(|smarthost| smarthost.domains.is_empty()),
+            is_default_smarthost: endpoint.smarthost.is_some_and(|smarthost| smarthost.domains.is_empty()),
         };
         loop {
-            match client.scheduler.lease(endpoint.address, &endpoint.params, share).await {
-                Ok(_) if is_expired(&self.message.claim) => return Break(()),
+            match client
+                .scheduler
+                .lease(endpoint.address, &endpoint.params, host_limits)
+                .await
+            {
+                Ok(_) if is_expired(&self.message.claim_expiry) => return Break(()),
                 // Boxed, so that the futures of thousands of waiting messages stay small.
                 Ok(lease) => {
                     if Box::pin(self.use_lease(endpoint, lease)).await.is_break() {
                         break;
                     }
                 }
-                Err(Denied::InBackoff(error)) => {
+                Err(LeaseDenied::InBackoff(error)) => {
                     self.record_open_failure(endpoint, error);
                     return Continue(());
                 }
-                Err(Denied::Busy(retry_after)) => {
+                Err(LeaseDenied::Busy(retry_after)) => {
                     self.retry_after = Some(retry_after);
                     return Break(());
                 }
             }
         }
         self.addresses_tried += 1;
-        let is_spent = self.addresses_tried == ADDRESSES_TRIED_MAX || self.servers_tried == SERVERS_TRIED_MAX;
-        if is_spent || self.pending.is_empty() || is_expired(&self.message.claim) {
+        let is_limit_reached = self.addresses_tried == ADDRESSES_TRIED_MAX || self.servers_tried == SERVERS_TRIED_MAX;
+        if is_limit_reached || self.pending.is_empty() || is_expired(&self.message.claim_expiry) {
             Break(())
         } else {
             Continue(())
@@ -296,7 +311,7 @@ impl<'a> DeliveryAttempt<'a> {
 
     /// Returns `Continue` if the message should wait for another connection to the same host.
     async fn use_lease(&mut self, endpoint: &Endpoint<'_>, mut lease: Lease<'_, Connection>) -> ControlFlow<()> {
-        let mut reused = lease.reuse(|connection| connection.meets(&endpoint.params));
+        let mut reused = lease.reuse(|connection| connection.satisfies(&endpoint.params));
         reused.take_if(|connection| !connection.is_still_idle());
         loop {
             let is_reused = reused.is_some();
@@ -305,7 +320,7 @@ impl<'a> DeliveryAttempt<'a> {
                 None => match self.open(endpoint, &mut lease).await {
                     Ok(connection) => connection,
                     Err(error) => {
-                        if lease.failed(&error) {
+                        if lease.record_failure(&error) {
                             return Continue(());
                         }
                         self.record_open_failure(endpoint, error);
@@ -317,7 +332,7 @@ impl<'a> DeliveryAttempt<'a> {
             let result = self.send_message(endpoint, &mut connection, &mut lease).await;
             self.in_transaction.store(false, Ordering::Relaxed);
             match result {
-                SessionResult::Interrupted(_) if is_expired(&self.message.claim) => return Break(()),
+                SessionResult::Interrupted(_) if is_expired(&self.message.claim_expiry) => return Break(()),
                 // Servers close connections that have been open for a long time or have carried many messages.
                 SessionResult::Interrupted(_) if is_reused => continue,
                 SessionResult::Interrupted(failure) => {
@@ -326,7 +341,7 @@ impl<'a> DeliveryAttempt<'a> {
                     self.record_for_all(&endpoint.with_remote(error.attempt.clone(), connection.protection()));
                     // Any other interruption may have been caused by this one message.
                     if is_rejected {
-                        lease.failed(&error);
+                        lease.record_failure(&error);
                     }
                 }
                 SessionResult::Answered if connection.is_reusable() => lease.return_to_pool(connection),
@@ -342,7 +357,7 @@ impl<'a> DeliveryAttempt<'a> {
         endpoint: &Endpoint<'_>,
         lease: &mut Lease<'_, Connection>,
     ) -> Result<Connection, ConnectionError> {
-        let opening = Connector {
+        let connector = Connector {
             address: endpoint.address,
             params: &endpoint.params,
             helo: endpoint.helo,
@@ -350,10 +365,10 @@ impl<'a> DeliveryAttempt<'a> {
             tls: &self.client.tls,
             tokens: &self.client.tokens,
         };
-        let opened = Box::pin(opening.open(&mut lease.work_permit)).await;
+        let opened = Box::pin(connector.open(&mut lease.work_permit)).await;
         match &opened {
             Ok(connection) => {
-                lease.opened();
+                lease.record_opened();
                 counter!("holdfast_outbound_connections_total", "protection" => connection.protection().name())
             }
             Err(error) => counter!("holdfast_outbound_connection_failures_total", "cause" => error.cause.name()),
@@ -370,14 +385,16 @@ impl<'a> DeliveryAttempt<'a> {
         lease: &mut Lease<'_, Connection>,
     ) -> SessionResult {
         let message = self.message;
-        let by_mx = self.client.config.dkim.signatures;
-        let signatures = endpoint.smarthost.map_or(by_mx, |smarthost| smarthost.signatures);
-        let (mut left, mut is_first) = (self.pending.clone(), true);
-        while !left.is_empty() && connection.is_ready() {
+        let mx_signatures = self.client.config.dkim.signatures;
+        let signatures = endpoint
+            .smarthost
+            .map_or(mx_signatures, |smarthost| smarthost.signatures);
+        let (mut remaining, mut is_first) = (self.pending.clone(), true);
+        while !remaining.is_empty() && connection.is_ready() {
             let envelope = Envelope {
                 sender: &message.sender,
                 dsn: &message.dsn,
-                recipients: left.iter().map(|at| &message.recipients[*at]).collect(),
+                recipients: remaining.iter().map(|index| &message.recipients[*index]).collect(),
                 is_utf8: message.is_utf8,
                 bytes: message.bytes,
             };
@@ -392,19 +409,23 @@ impl<'a> DeliveryAttempt<'a> {
                     break;
                 }
             };
-            let is_unanswered =
-                |outcome: &Outcome| matches!(outcome, Outcome::Left | Outcome::CutOff { is_in_doubt: false, .. });
-            if let Some(Outcome::CutOff { failure, .. }) = outcomes.first()
+            let is_unanswered = |outcome: &Outcome| {
+                matches!(
+                    outcome,
+                    Outcome::TooManyRecipients | Outcome::Interrupted { is_in_doubt: false, .. }
+                )
+            };
+            if let Some(Outcome::Interrupted { failure, .. }) = outcomes.first()
                 && is_first
                 && outcomes.iter().all(is_unanswered)
             {
                 return SessionResult::Interrupted(failure.clone());
             }
             is_first = false;
-            for (at, outcome) in std::mem::take(&mut left).into_iter().zip(outcomes) {
-                match self.classify(at, outcome, connection) {
-                    Some(attempt) => self.record_result(at, endpoint.with_remote(attempt, connection.protection())),
-                    None => left.push(at),
+            for (index, outcome) in std::mem::take(&mut remaining).into_iter().zip(outcomes) {
+                match self.classify(index, outcome, connection) {
+                    Some(attempt) => self.record_result(index, endpoint.with_remote(attempt, connection.protection())),
+                    None => remaining.push(index),
                 }
             }
         }
@@ -412,31 +433,31 @@ impl<'a> DeliveryAttempt<'a> {
     }
 
     /// Converts the outcome for one recipient to a result. Returns `None` if the recipient is left for the next transaction.
-    fn classify(&mut self, at: usize, outcome: Outcome, connection: &Connection) -> Option<Attempt> {
+    fn classify(&mut self, index: usize, outcome: Outcome, connection: &Connection) -> Option<Attempt> {
         Some(match outcome {
-            Outcome::Left => return None,
-            Outcome::Taken(reply) => remote_result(
+            Outcome::TooManyRecipients => return None,
+            Outcome::Accepted(reply) => remote_result(
                 Verdict::Sent {
                     remote_sends_dsn: connection.has_dsn(),
                 },
                 &reply,
             ),
-            Outcome::Refused(reply) => refused(&reply),
+            Outcome::Refused(reply) => refusal_result(&reply),
             // A host that is down now may have the capability that this host lacks. So may this host, once it responds to EHLO.
-            Outcome::Unfit(lack) if self.attempts[at].is_some() || connection.skips_ehlo() => {
-                local_result(StatusCode(4, 6, 0), lack)
+            Outcome::Unfit(requirement) if self.attempts[index].is_some() || connection.skips_ehlo() => {
+                local_result(StatusCode(4, 6, 0), requirement)
             }
-            Outcome::Unfit(lack) => unmet_requirement(lack),
-            Outcome::CutOff {
+            Outcome::Unfit(requirement) => unmet_requirement(requirement),
+            Outcome::Interrupted {
                 failure,
                 is_in_doubt: false,
             } => ConnectionError::from(failure).attempt,
-            Outcome::CutOff {
+            Outcome::Interrupted {
                 failure,
                 is_in_doubt: true,
             } => {
-                self.pending.retain(|open| *open != at);
-                self.attempts[at] = None;
+                self.pending.retain(|pending_index| *pending_index != index);
+                self.attempts[index] = None;
                 local_result(
                     StatusCode(4, 4, 2),
                     format!("the message may have arrived, but {failure}"),
@@ -446,30 +467,30 @@ impl<'a> DeliveryAttempt<'a> {
     }
 
     /// Records a result for one recipient. The new result replaces an earlier one unless the new result is less informative.
-    fn record_result(&mut self, at: usize, attempt: Attempt) {
-        let weight = |attempt: &Attempt| {
-            let is_of_security = attempt.status.1 == 7;
+    fn record_result(&mut self, index: usize, attempt: Attempt) {
+        let informativeness = |attempt: &Attempt| {
+            let is_security_status = attempt.status.1 == 7;
             (
                 attempt.verdict != Verdict::Deferred,
                 attempt.is_reply,
-                is_of_security,
+                is_security_status,
                 attempt.remote.is_some(),
             )
         };
         if attempt.verdict != Verdict::Deferred {
-            self.pending.retain(|open| *open != at);
+            self.pending.retain(|pending_index| *pending_index != index);
         }
-        if self.attempts[at]
+        if self.attempts[index]
             .as_ref()
-            .is_none_or(|earlier| weight(earlier) <= weight(&attempt))
+            .is_none_or(|earlier| informativeness(earlier) <= informativeness(&attempt))
         {
-            self.attempts[at] = Some(attempt);
+            self.attempts[index] = Some(attempt);
         }
     }
 
     fn record_for_all(&mut self, attempt: &Attempt) {
-        for at in self.pending.clone() {
-            self.record_result(at, attempt.clone());
+        for index in self.pending.clone() {
+            self.record_result(index, attempt.clone());
         }
     }
 
@@ -482,7 +503,7 @@ impl<'a> DeliveryAttempt<'a> {
         }
     }
 
-    fn end_with(&mut self, attempt: &Attempt) -> ControlFlow<()> {
+    fn finish_with(&mut self, attempt: &Attempt) -> ControlFlow<()> {
         self.record_for_all(attempt);
         Break(())
     }
@@ -509,8 +530,8 @@ impl Endpoint<'_> {
 /// Selects the source address for a connection to `address`. All mail for one domain uses the same source address, because
 /// greylisting expects the retry to come from the same address.
 fn source_for(host: &Host, address: IpAddr, sources: &[IpAddr]) -> Option<IpAddr> {
-    let of_family = sources.iter().filter(|source| source.is_ipv4() == address.is_ipv4());
-    of_family.copied().max_by_key(|source| {
+    let same_family = sources.iter().filter(|source| source.is_ipv4() == address.is_ipv4());
+    same_family.copied().max_by_key(|source| {
         let mut hasher = DefaultHasher::new();
         (host, source).hash(&mut hasher);
         hasher.finish()

@@ -27,13 +27,15 @@ use tokio_rustls::client::TlsStream;
 use tokio_util::either::Either;
 
 use super::error::{Cause, ConnectionError};
-use super::limits::{CONNECT_SLOW_AFTER, CONNECT_WITHIN, PIECE_WITHIN, READ_BYTES, REPLY_SLOW_AFTER, TRANSACTIONS_MAX};
+use super::limits::{
+    CHUNK_TIMEOUT, CONNECT_TIMEOUT, READ_BYTES, SLOW_CONNECT_THRESHOLD, SLOW_REPLY_THRESHOLD, TRANSACTIONS_MAX,
+};
 use super::scheduler::WorkPermit;
 use super::tls::{Tls, TlsRequirement};
 use super::tokens::Tokens;
 use crate::message::{ClaimedMessage, Form, Protection};
 
-const CLAIM_ENDED: &str = "the claim on the message has ended";
+const CLAIM_EXPIRED_TEXT: &str = "the claim on the message has ended";
 
 type Stream = Either<TcpStream, Box<TlsStream<TcpStream>>>;
 
@@ -84,34 +86,34 @@ enum OpenError {
 impl Connector<'_> {
     pub(super) async fn open(&self, permit: &mut WorkPermit<'_>) -> Result<Connection, ConnectionError> {
         let (Via::Smarthost(index), Some(smarthost)) = (self.params.via, self.smarthost) else {
-            return self.open_as(None, self.tls, permit).await;
+            return self.open_with_login(None, self.tls, permit).await;
         };
         // The files are read for every connection, so that a new password needs no restart.
         let tls = match smarthost.root.clone() {
             Some(root) => self
                 .tls
-                .trusting(read(Cause::Tls, move || cluster_config::tls::roots(&root)).await?),
+                .with_roots(read_blocking(Cause::Tls, move || cluster_config::tls::roots(&root)).await?),
             None => self.tls.clone(),
         };
         let Some(login) = &smarthost.login else {
-            return self.open_as(None, &tls, permit).await;
+            return self.open_with_login(None, &tls, permit).await;
         };
         let oauth = match &login.secret {
             SmarthostSecret::Oauth(oauth) => oauth,
             SmarthostSecret::PasswordFile(file) => {
                 let file = file.clone();
-                let password = read(Cause::LogIn, move || read_password(&file)).await?;
+                let password = read_blocking(Cause::LogIn, move || read_password(&file)).await?;
                 return self
-                    .open_as(Some(Login::Password(login.user.clone(), password)), &tls, permit)
+                    .open_with_login(Some(Login::Password(login.user.clone(), password)), &tls, permit)
                     .await;
             }
         };
         let (tokens, mut may_retry) = (&self.tokens[index], true);
         loop {
-            let token = permit.wait(REPLY_SLOW_AFTER, tokens.get(oauth)).await;
+            let token = permit.wait(SLOW_REPLY_THRESHOLD, tokens.get(oauth)).await;
             let token = token.map_err(|error| ConnectionError::new(Cause::LogIn, format!("{error:#}")))?;
             let login = Login::Token(login.user.clone(), token.secret.clone());
-            let opened = self.open_as(Some(login), &tls, permit).await;
+            let opened = self.open_with_login(Some(login), &tls, permit).await;
             let is_refused = opened.as_ref().is_err_and(|trouble| trouble.cause == Cause::LogIn);
             if is_refused {
                 tokens.discard(&token.secret).await;
@@ -124,7 +126,7 @@ impl Connector<'_> {
 
     /// Opens a connection with the given login. If TLS is optional, falls back to clear text and then to HELO, each time on a new
     /// connection.
-    async fn open_as(
+    async fn open_with_login(
         &self,
         login: Option<Login>,
         tls: &Tls,
@@ -138,14 +140,14 @@ impl Connector<'_> {
             TlsRequirement::Opportunistic => client::Tls::IfOffered,
             _ => client::Tls::Required,
         };
-        let mut says_ehlo = true;
+        let mut use_ehlo = true;
         loop {
             let config = client::Config {
                 helo: self.helo.clone(),
                 tls: tls_mode,
                 login: login.clone(),
             };
-            let client = if says_ehlo {
+            let client = if use_ehlo {
                 Client::new(config)
             } else {
                 Client::without_ehlo(config)
@@ -154,9 +156,9 @@ impl Connector<'_> {
                 Ok(connection) => return Ok(connection),
                 Err(OpenError::Handshake(_)) if tls_mode == client::Tls::IfOffered => tls_mode = client::Tls::Never,
                 Err(OpenError::AtEhlo(_))
-                    if says_ehlo && self.params.tls_requirement == TlsRequirement::Opportunistic =>
+                    if use_ehlo && self.params.tls_requirement == TlsRequirement::Opportunistic =>
                 {
-                    says_ehlo = false
+                    use_ehlo = false
                 }
                 Err(OpenError::Handshake(reason)) => {
                     return Err(self.with_tls_policy(ConnectionError::new(Cause::Tls, reason)));
@@ -175,31 +177,33 @@ impl Connector<'_> {
     ) -> Result<Connection, OpenError> {
         let ConnectionParams {
             name,
-            tls_requirement: demand,
-            via: way,
+            tls_requirement,
+            via,
         } = self.params;
-        let source = match way {
+        let source = match via {
             Via::Mx(source) => Some(*source),
             Via::Smarthost(_) => None,
         };
-        let tcp = permit.wait(CONNECT_SLOW_AFTER, connect(self.address, source)).await;
+        let tcp = permit.wait(SLOW_CONNECT_THRESHOLD, connect(self.address, source)).await;
         let unreachable =
             |error| ConnectionError::new(Cause::Unreachable, format!("connect to {}: {error}", self.address));
         let tcp = tcp.map_err(|error| OpenError::Other(unreachable(error)))?;
-        let secure = async |tcp, permit: &mut WorkPermit<'_>| {
-            let secured = permit.wait(REPLY_SLOW_AFTER, tls.connect(tcp, name, demand)).await;
+        let start_tls = async |tcp, permit: &mut WorkPermit<'_>| {
+            let secured = permit
+                .wait(SLOW_REPLY_THRESHOLD, tls.connect(tcp, name, tls_requirement))
+                .await;
             secured
                 .map(|stream| Stream::Right(Box::new(stream)))
                 .map_err(OpenError::Handshake)
         };
         let mut stream = match tls_mode {
-            client::Tls::Active => secure(tcp, permit).await?,
+            client::Tls::Active => start_tls(tcp, permit).await?,
             _ => Stream::Left(tcp),
         };
         loop {
             match (drive_client(&mut stream, &mut client, permit, None).await, stream) {
                 (Step::StartTls, Stream::Left(tcp)) => {
-                    stream = secure(tcp, permit).await?;
+                    stream = start_tls(tcp, permit).await?;
                     client.tls_started();
                 }
                 (Step::Ready, stream) => {
@@ -227,18 +231,18 @@ impl Connector<'_> {
 
     /// Extends the text of a TLS failure with the policy that required TLS.
     fn with_tls_policy(&self, error: ConnectionError) -> ConnectionError {
-        let who = match (&self.params.tls_requirement, self.params.via) {
+        let policy = match (&self.params.tls_requirement, self.params.via) {
             _ if error.cause != Cause::Tls => return error,
             (_, Via::Smarthost(_)) => "the cluster file",
             (TlsRequirement::Verified, _) => "MTA-STS",
             _ => "DANE",
         };
-        ConnectionError::new(Cause::Tls, format!("{who} demands TLS, and {}", error.attempt.text))
+        ConnectionError::new(Cause::Tls, format!("{policy} demands TLS, and {}", error.attempt.text))
     }
 }
 
 /// Reads a file of a smarthost on a blocking thread.
-async fn read<T: Send + 'static, E: Display>(
+async fn read_blocking<T: Send + 'static, E: Display>(
     cause: Cause,
     read: impl FnOnce() -> Result<T, E> + Send + 'static,
 ) -> Result<T, ConnectionError> {
@@ -259,7 +263,7 @@ pub(super) async fn connect(address: SocketAddr, source: Option<IpAddr>) -> io::
         socket.bind(SocketAddr::new(source, 0))?;
     }
     socket.set_nodelay(true)?;
-    let connected = timeout(CONNECT_WITHIN, socket.connect(address)).await;
+    let connected = timeout(CONNECT_TIMEOUT, socket.connect(address)).await;
     connected.map_err(|_| io::Error::new(io::ErrorKind::TimedOut, "there is no answer"))?
 }
 
@@ -292,13 +296,13 @@ impl Connection {
 
     /// Whether the connection suits a message with these parameters. In clear text the host name does not matter, because the
     /// server never received the name.
-    pub(super) fn meets(&self, params: &ConnectionParams) -> bool {
+    pub(super) fn satisfies(&self, params: &ConnectionParams) -> bool {
         let ConnectionParams {
             name,
-            tls_requirement: demand,
-            via: way,
+            tls_requirement,
+            via,
         } = &self.params;
-        (demand, way) == (&params.tls_requirement, &params.via)
+        (tls_requirement, via) == (&params.tls_requirement, &params.via)
             && (*name == params.name || self.protection() == Protection::Clear)
     }
 
@@ -327,13 +331,15 @@ impl Connection {
             None,
         );
         loop {
-            match drive_client(&mut self.stream, &mut self.client, permit, Some(&message.claim)).await {
+            match drive_client(&mut self.stream, &mut self.client, permit, Some(&message.claim_expiry)).await {
                 Step::Content => {
                     permit.resume().await;
                     let pieces = content.get_or_insert_with(|| message.content.open(form));
-                    match timeout(PIECE_WITHIN, pieces.next()).await?.transpose()? {
+                    match timeout(CHUNK_TIMEOUT, pieces.next()).await?.transpose()? {
                         Some(piece) => self.client.content(&piece),
-                        None if is_expired(&message.claim) => self.client.fail(Failure::Lost(CLAIM_ENDED.to_owned())),
+                        None if is_expired(&message.claim_expiry) => {
+                            self.client.fail(Failure::Lost(CLAIM_EXPIRED_TEXT.to_owned()))
+                        }
                         None => {
                             content = None;
                             self.client.end_content();
@@ -352,11 +358,11 @@ impl Drop for Connection {
         let quit = self.client.quit();
         // In any other state, writing could flush the end of a message that has been abandoned.
         if !quit.is_empty() {
-            let leave = async {
+            let send_quit = async {
                 self.stream.write_all(quit).await?;
                 self.stream.shutdown().await
             };
-            let _ = unconstrained(leave).now_or_never();
+            let _ = unconstrained(send_quit).now_or_never();
         }
     }
 }
@@ -368,19 +374,19 @@ async fn drive_client(
     permit: &mut WorkPermit<'_>,
     claim: Option<&watch::Receiver<Instant>>,
 ) -> Step {
-    let lost = |error: io::Error| match error.kind() {
+    let to_failure = |error: io::Error| match error.kind() {
         io::ErrorKind::TimedOut => Failure::TimedOut,
         io::ErrorKind::UnexpectedEof => Failure::Lost("the server has closed the connection".to_owned()),
         _ => Failure::Lost(format!("the connection is lost: {error}")),
     };
-    let (mut input, mut since) = (Vec::new(), Instant::now());
+    let (mut input, mut last_write) = (Vec::new(), Instant::now());
     loop {
         let output = client.take_output();
         if !output.is_empty() {
-            if let Err(error) = write(stream, &output, claim).await {
-                client.fail(lost(error));
+            if let Err(error) = write_unless_expired(stream, &output, claim).await {
+                client.fail(to_failure(error));
             }
-            since = Instant::now();
+            last_write = Instant::now();
         }
         drop(output);
         let read_timeout = match client.step() {
@@ -389,31 +395,35 @@ async fn drive_client(
         };
         input.clear();
         input.reserve(READ_BYTES);
-        let read = timeout_at(since + read_timeout, stream.read_buf(&mut input));
+        let read = timeout_at(last_write + read_timeout, stream.read_buf(&mut input));
         match permit
-            .wait(REPLY_SLOW_AFTER, read)
+            .wait(SLOW_REPLY_THRESHOLD, read)
             .await
             .map_err(io::Error::from)
             .flatten()
         {
-            Ok(0) => client.fail(lost(io::ErrorKind::UnexpectedEof.into())),
+            Ok(0) => client.fail(to_failure(io::ErrorKind::UnexpectedEof.into())),
             Ok(_) => client.receive(&input),
-            Err(error) => client.fail(lost(error)),
+            Err(error) => client.fail(to_failure(error)),
         }
     }
 }
 
-async fn write(stream: &mut Stream, bytes: &[u8], claim: Option<&watch::Receiver<Instant>>) -> io::Result<()> {
+async fn write_unless_expired(
+    stream: &mut Stream,
+    bytes: &[u8],
+    claim: Option<&watch::Receiver<Instant>>,
+) -> io::Result<()> {
     let mut write = pin!(async {
         stream.write_all(bytes).await?;
         stream.flush().await
     });
     // Check the clock before each write, because a timer may fire late in a suspended process.
-    let claimed = poll_fn(|context| match claim.is_some_and(is_expired) {
-        true => Poll::Ready(Err(io::Error::other(CLAIM_ENDED))),
+    let guarded_write = poll_fn(|context| match claim.is_some_and(is_expired) {
+        true => Poll::Ready(Err(io::Error::other(CLAIM_EXPIRED_TEXT))),
         false => write.as_mut().poll(context),
     });
-    timeout(PIECE_WITHIN, claimed).await?
+    timeout(CHUNK_TIMEOUT, guarded_write).await?
 }
 
 pub(super) fn is_expired(claim: &watch::Receiver<Instant>) -> bool {

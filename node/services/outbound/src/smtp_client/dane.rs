@@ -24,47 +24,47 @@ pub(super) struct Dane {
 
 impl Dane {
     /// Returns `None` if no record is usable. `domain` is the recipients' domain, if its MX records are signed.
-    pub(super) fn of(base: &str, domain: Option<&Domain>, records: &[TLSA]) -> Option<Self> {
+    pub(super) fn from_records(base: &str, domain: Option<&Domain>, records: &[TLSA]) -> Option<Self> {
         let records = Vec::from_iter(records.iter().filter(|record| is_usable(record)).cloned());
         // Names matter only for DANE-TA. Omitting the domain otherwise lets domains that share a host share its connections.
-        let names_count = records.iter().any(|record| record.cert_usage == CertUsage::DaneTa);
+        let checks_names = records.iter().any(|record| record.cert_usage == CertUsage::DaneTa);
         (!records.is_empty()).then(|| Self {
             base: base.to_owned(),
-            domain: domain.filter(|_| names_count).cloned(),
+            domain: domain.filter(|_| checks_names).cloned(),
             records,
         })
     }
 
     pub(super) fn check(
         &self,
-        own: &CertificateDer<'_>,
+        leaf: &CertificateDer<'_>,
         chain: &[CertificateDer<'_>],
         now: UnixTime,
         algorithms: &WebPkiSupportedAlgorithms,
     ) -> Result<(), rustls::Error> {
         // DANE-EE: neither names nor validity dates are checked.
-        if self.matches(CertUsage::DaneEe, own) {
+        if self.matches(CertUsage::DaneEe, leaf) {
             return Ok(());
         }
         // DANE-TA: the issuer is in the chain, or a record contains its full certificate.
-        let whole = self
+        let record_certificates = self
             .records
             .iter()
             .map(|record| CertificateDer::from(&record.cert_data[..]));
         let issuers = chain
             .iter()
             .map(|issuer| CertificateDer::from(&issuer[..]))
-            .chain(whole);
+            .chain(record_certificates);
         let mut anchors = RootCertStore::empty();
         anchors.add_parsable_certificates(issuers.filter(|issuer| self.matches(CertUsage::DaneTa, issuer)));
         if anchors.is_empty() {
             return Err(CertificateError::ApplicationVerificationFailure.into());
         }
-        let own = ParsedCertificate::try_from(own)?;
-        verify_server_cert_signed_by_trust_anchor(&own, &anchors, chain, now, algorithms.all)?;
+        let leaf = ParsedCertificate::try_from(leaf)?;
+        verify_server_cert_signed_by_trust_anchor(&leaf, &anchors, chain, now, algorithms.all)?;
         let covers = |name: &str| {
             let name = ServerName::try_from(name).map_err(|_| CertificateError::NotValidForName)?;
-            verify_server_name(&own, &name)
+            verify_server_name(&leaf, &name)
         };
         match &self.domain {
             Some(domain) if covers(domain.as_str()).is_ok() => Ok(()),
@@ -97,13 +97,13 @@ pub(super) fn public_key(certificate: &[u8]) -> Option<&[u8]> {
 
 /// Whether the record can be used. RFC 7672 3.1.3: the usages that rely on public CAs do not apply to SMTP.
 fn is_usable(record: &TLSA) -> bool {
-    let is_whole = match record.matching {
+    let is_well_formed = match record.matching {
         Matching::Raw => !record.cert_data.is_empty(),
         Matching::Sha256 => record.cert_data.len() == SHA256.output_len(),
         Matching::Sha512 => record.cert_data.len() == SHA512.output_len(),
         _ => false,
     };
-    is_whole
+    is_well_formed
         && matches!(record.cert_usage, CertUsage::DaneEe | CertUsage::DaneTa)
         && matches!(record.selector, Selector::Full | Selector::Spki)
 }
@@ -130,13 +130,13 @@ mod tests {
     }
 
     fn passes(record: TLSA, chain: &[CertificateDer<'static>], now: UnixTime) -> bool {
-        let dane = Dane::of("mx.far.test", Some(&Domain::new("far.test").unwrap()), &[record]).unwrap();
+        let dane = Dane::from_records("mx.far.test", Some(&Domain::new("far.test").unwrap()), &[record]).unwrap();
         let algorithms = default_provider().signature_verification_algorithms;
         dane.check(&chain[0], &chain[1..], now, &algorithms).is_ok()
     }
 
     /// Returns a time after every certificate has expired.
-    fn much_later() -> UnixTime {
+    fn after_expiry() -> UnixTime {
         UnixTime::since_unix_epoch(std::time::Duration::from_secs(1 << 37))
     }
 
@@ -145,7 +145,7 @@ mod tests {
         let authority = Authority::new();
         let [chain, other] = ["elsewhere.test"; 2].map(|name| authority.issue(name).0);
         for (selector, matching) in [(0, 0), (0, 1), (0, 2), (1, 0), (1, 1), (1, 2)] {
-            assert!(passes(record(3, selector, matching, &chain[0]), &chain, much_later()));
+            assert!(passes(record(3, selector, matching, &chain[0]), &chain, after_expiry()));
             assert!(!passes(
                 record(3, selector, matching, &other[0]),
                 &chain,
@@ -168,7 +168,7 @@ mod tests {
         assert!(passes(issuer(), &authority.issue("far.test").0, now));
         assert!(passes(record(2, 0, 0, &chain[1]), &chain[..1], now));
         assert!(!passes(issuer(), &chain[..1], now));
-        assert!(!passes(issuer(), &chain, much_later()));
+        assert!(!passes(issuer(), &chain, after_expiry()));
         assert!(!passes(issuer(), &authority.issue("elsewhere.test").0, now));
         let forged = [Authority::new().issue("mx.far.test").0.remove(0), chain[1].clone()];
         assert!(!passes(issuer(), &forged, now));
@@ -176,15 +176,15 @@ mod tests {
 
     #[test]
     fn records_for_public_cas_and_unknown_ones_are_not_usable() {
-        let own = &Authority::new().issue("mx.far.test").0[0];
-        let cut = TLSA::new(CertUsage::DaneEe, Selector::Spki, Matching::Sha256, vec![1; 31]);
+        let leaf = &Authority::new().issue("mx.far.test").0[0];
+        let truncated = TLSA::new(CertUsage::DaneEe, Selector::Spki, Matching::Sha256, vec![1; 31]);
         let records = [
-            record(0, 0, 1, own),
-            record(1, 1, 1, own),
-            record(3, 2, 1, own),
-            record(3, 1, 3, own),
-            cut,
+            record(0, 0, 1, leaf),
+            record(1, 1, 1, leaf),
+            record(3, 2, 1, leaf),
+            record(3, 1, 3, leaf),
+            truncated,
         ];
-        assert_eq!(Dane::of("mx.far.test", None, &records), None);
+        assert_eq!(Dane::from_records("mx.far.test", None, &records), None);
     }
 }

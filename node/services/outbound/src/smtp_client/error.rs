@@ -5,7 +5,7 @@ use std::fmt::Display;
 use mail_model::StatusCode;
 use net::resolver::LookupError;
 use smtp_wire::client::{Failure, Reply, UnmetRequirement};
-use smtp_wire::limits::REPLY_KEPT_BYTES_MAX;
+use smtp_wire::limits::REPLY_STORED_BYTES_MAX;
 
 use crate::message::{Attempt, Verdict};
 
@@ -60,8 +60,8 @@ impl ConnectionError {
     /// Returns a permanent failure if the server has replied that it never accepts mail (RFC 7504 3). A reply with status x.7.x
     /// refuses only our address.
     pub(super) fn as_no_mail(&self) -> Option<Attempt> {
-        let is_of_policy = self.attempt.status.1 == 7;
-        (self.attempt.is_reply && self.attempt.text.starts_with("521") && !is_of_policy).then(|| Attempt {
+        let is_policy_rejection = self.attempt.status.1 == 7;
+        (self.attempt.is_reply && self.attempt.text.starts_with("521") && !is_policy_rejection).then(|| Attempt {
             verdict: Verdict::Failed,
             status: StatusCode(5, 3, 2),
             ..self.attempt.clone()
@@ -91,8 +91,10 @@ impl From<Failure> for ConnectionError {
 /// Builds a result with locally generated text. The class of `status` gives the verdict.
 pub(super) fn local_result(status: StatusCode, text: impl Display) -> Attempt {
     // The text may quote a certificate or a DNS record.
-    let mut text = text.to_string().replace(|letter| !matches!(letter, ' '..='~'), "?");
-    text.truncate(REPLY_KEPT_BYTES_MAX);
+    let mut text = text
+        .to_string()
+        .replace(|character| !matches!(character, ' '..='~'), "?");
+    text.truncate(REPLY_STORED_BYTES_MAX);
     Attempt {
         verdict: if status.0 == 5 {
             Verdict::Failed
@@ -118,7 +120,7 @@ pub(super) fn remote_result(verdict: Verdict, reply: &Reply) -> Attempt {
     }
 }
 
-pub(super) fn refused(reply: &Reply) -> Attempt {
+pub(super) fn refusal_result(reply: &Reply) -> Attempt {
     // 530 asks for authentication or TLS. The administrator can fix that, and the sender cannot.
     // RFC 5321 4.5.3.1.10: old servers reply 552 instead of 452 for too many recipients.
     let is_too_many = (reply.code(), reply.status()) == (552, StatusCode(5, 5, 3));
@@ -133,13 +135,13 @@ pub(super) fn refused(reply: &Reply) -> Attempt {
     )
 }
 
-pub(super) fn unmet_requirement(lack: UnmetRequirement) -> Attempt {
-    let (subject, detail) = match lack {
+pub(super) fn unmet_requirement(requirement: UnmetRequirement) -> Attempt {
+    let (subject, detail) = match requirement {
         UnmetRequirement::Room(_) => (3, 4),
         UnmetRequirement::Utf8Address => (6, 7),
         UnmetRequirement::Utf8Header => (6, 9),
     };
-    local_result(StatusCode(5, subject, detail), lack)
+    local_result(StatusCode(5, subject, detail), requirement)
 }
 
 impl From<LookupError> for Attempt {
@@ -157,19 +159,23 @@ mod tests {
 
     #[test]
     fn a_521_that_blocks_our_address_only_defers() {
-        for (status, words, expected) in [
+        for (status, reply_text, expected) in [
             (StatusCode(4, 0, 0), "521 far.test", Some(Verdict::Failed)),
             (StatusCode(4, 3, 2), "521 5.3.2 no mail here", Some(Verdict::Failed)),
             (StatusCode(4, 7, 1), "521 5.7.1 blocked using list.test", None),
         ] {
-            let trouble = ConnectionError {
+            let error = ConnectionError {
                 cause: Cause::Refused,
                 attempt: Attempt {
                     is_reply: true,
-                    ..local_result(status, words)
+                    ..local_result(status, reply_text)
                 },
             };
-            assert_eq!(trouble.as_no_mail().map(|attempt| attempt.verdict), expected, "{words}");
+            assert_eq!(
+                error.as_no_mail().map(|attempt| attempt.verdict),
+                expected,
+                "{reply_text}"
+            );
         }
     }
 }

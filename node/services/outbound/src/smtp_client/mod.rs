@@ -32,6 +32,7 @@ mod ttl_cache;
 
 use std::sync::Arc;
 
+use async_trait::async_trait;
 use cluster_config::{ClusterConfig, NodeConfig, OutboundConfig};
 use mail_model::{Domain, Host};
 use metrics::{counter, describe_counter, describe_gauge};
@@ -39,7 +40,7 @@ use net::resolver::Resolver;
 use node_base::worker::Worker;
 
 use self::connection::Connection;
-use self::limits::{HOST_CONNECTIONS_MAX, TIDY_EVERY};
+use self::limits::{EVICTION_INTERVAL, HOST_CONNECTIONS_MAX};
 use self::routes::Routes;
 use self::scheduler::Scheduler;
 use self::tls::Tls;
@@ -74,8 +75,8 @@ impl SmtpClient {
     pub fn new(cluster: &ClusterConfig, node: &NodeConfig, resolver: Resolver, fitness: Fitness) -> Option<Self> {
         let config = cluster.outbound.clone()?;
         describe_metrics();
-        let share = |among: usize| (HOST_CONNECTIONS_MAX / among.max(1)).max(1);
-        let tls = Tls::of_machine();
+        let share = |node_count: usize| (HOST_CONNECTIONS_MAX / node_count.max(1)).max(1);
+        let tls = Tls::with_system_roots();
         Some(Self(Arc::new(Inner {
             tokens: config.smarthosts.iter().map(|_| Tokens::default()).collect(),
             config,
@@ -91,7 +92,7 @@ impl SmtpClient {
     }
 
     /// Whether mail for `host` is routed by MX, which only sender nodes do. Otherwise any node relays it to a smarthost.
-    pub(crate) fn is_by_mx(&self, host: &Host) -> bool {
+    pub(crate) fn is_routed_by_mx(&self, host: &Host) -> bool {
         self.0.config.smarthosts_for(host).next().is_none()
     }
 
@@ -111,12 +112,13 @@ impl SmtpClient {
     }
 }
 
+#[async_trait]
 impl Worker for SmtpClient {
     const NAME: &'static str = "courier";
 
     async fn work(&self) {
         loop {
-            tokio::time::sleep(TIDY_EVERY).await;
+            tokio::time::sleep(EVICTION_INTERVAL).await;
             self.0.scheduler.evict_idle();
             self.0.routes.evict_expired().await;
         }

@@ -14,7 +14,7 @@ use futures::future::join_all;
 use hickory_proto::rr::rdata::TLSA;
 use hickory_proto::rr::{RData, RecordType};
 use mail_model::{Domain, StatusCode};
-use net::resolver::{Answer, LookupError, Resolver, text_of};
+use net::resolver::{Answer, LookupError, Resolver, name_to_string};
 
 use super::dane::Dane;
 use super::error::local_result;
@@ -56,7 +56,7 @@ pub(super) struct MxHost {
     /// The addresses, in the order in which they are tried. May be empty.
     pub(super) addresses: Vec<IpAddr>,
     /// Whether mail for this host would loop back to this cluster.
-    pub(super) is_ourselves: bool,
+    pub(super) is_own_cluster: bool,
     /// Whether all the host's addresses are loopback or unspecified, like 127.0.0.1 or 0.0.0.0. Such addresses lead neither to
     /// the remote site nor to ours.
     pub(super) is_loopback: bool,
@@ -82,7 +82,7 @@ impl Routes {
         Self {
             policies: Policies::open(node.state_dir.clone(), resolver.clone(), tls),
             resolver,
-            own_hosts: OwnHosts::of(cluster),
+            own_hosts: OwnHosts::from_config(cluster),
             families: [RecordType::A, RecordType::AAAA].into_iter().partition(is_usable),
             domains: TtlCache::new(),
             hosts: TtlCache::new(),
@@ -91,7 +91,7 @@ impl Routes {
     }
 
     /// Returns the route to `domain`, or the failure to report for all its recipients.
-    pub(super) async fn of(&self, domain: &Domain) -> Result<Arc<Route>, Attempt> {
+    pub(super) async fn route_for(&self, domain: &Domain) -> Result<Arc<Route>, Attempt> {
         self.domains.get(domain, || with_ttl(self.look_up_route(domain))).await
     }
 
@@ -101,16 +101,17 @@ impl Routes {
     }
 
     /// Returns the host that an address literal names.
-    pub(super) fn literal(&self, address: IpAddr) -> MxHost {
-        self.mx_host_at(vec![address.to_canonical()])
+    pub(super) fn literal_host(&self, address: IpAddr) -> MxHost {
+        self.mx_host_from_addresses(vec![address.to_canonical()])
     }
 
     /// Returns the addresses of the smarthost `name`. The administrator configured it, so any address is allowed.
-    pub(super) async fn smarthost(&self, name: &Domain) -> Result<Vec<IpAddr>, Attempt> {
+    pub(super) async fn smarthost_addresses(&self, name: &Domain) -> Result<Vec<IpAddr>, Attempt> {
         let look_up = async || {
-            let (mut addresses, mut ttl) = (self.resolver.in_hosts_file(name.as_str()), Duration::ZERO);
+            let (mut addresses, mut ttl) = (self.resolver.lookup_hosts_file(name.as_str()), Duration::ZERO);
             if addresses.is_empty() {
-                let answers = addresses_of(&self.resolver, name.as_str(), &[RecordType::A, RecordType::AAAA]).await?;
+                let answers =
+                    look_up_addresses(&self.resolver, name.as_str(), &[RecordType::A, RecordType::AAAA]).await?;
                 (addresses, ttl) = (interleave_families(&answers), min_ttl(&answers));
             }
             match addresses.is_empty() {
@@ -132,35 +133,38 @@ impl Routes {
 
     async fn look_up_route(&self, domain: &Domain) -> Result<(Arc<Route>, Duration), Attempt> {
         let answer = self.resolver.lookup(domain.as_str(), RecordType::MX).await?;
-        let hosts = hosts_of(domain, &answer)?;
+        let hosts = mx_hosts_from_answer(domain, &answer)?;
         let is_implicit = answer.records.is_empty();
         let route = Route {
             domain: domain.clone(),
             hosts,
             is_implicit,
             is_secure: is_implicit || answer.is_secure,
-            policy: self.policies.enforced_by(domain).await,
+            policy: self.policies.enforced_policy(domain).await,
         };
         Ok((Arc::new(route), answer.ttl))
     }
 
     async fn look_up_mx_host(&self, name: &Domain) -> Result<(Arc<MxHost>, Duration), Attempt> {
         let name = name.as_str();
-        if self.own_hosts.names.iter().any(|ours| ours == name) {
-            let ourselves = MxHost {
-                is_ourselves: true,
+        if self.own_hosts.names.iter().any(|own_name| own_name == name) {
+            let own_host = MxHost {
+                is_own_cluster: true,
                 ..MxHost::default()
             };
-            return Ok((Arc::new(ourselves), Duration::MAX));
+            return Ok((Arc::new(own_host), Duration::MAX));
         }
-        let mut answers = addresses_of(&self.resolver, name, &self.families.0).await?;
+        let mut answers = look_up_addresses(&self.resolver, name, &self.families.0).await?;
         if interleave_families(&answers).is_empty() {
             // Distinguish a host in an address family that we cannot reach from a host that does not exist.
-            answers.extend(addresses_of(&self.resolver, name, &self.families.1).await?);
+            answers.extend(look_up_addresses(&self.resolver, name, &self.families.1).await?);
         }
-        let (mut exchanger, mut ttl) = (self.mx_host_at(interleave_families(&answers)), min_ttl(&answers));
-        if let Some(found) = answers.iter().find(|answer| !answer.records.is_empty()) {
-            for base in self.tlsa_bases(name, found).await? {
+        let (mut host, mut ttl) = (
+            self.mx_host_from_addresses(interleave_families(&answers)),
+            min_ttl(&answers),
+        );
+        if let Some(address_answer) = answers.iter().find(|answer| !answer.records.is_empty()) {
+            for base in self.tlsa_bases(name, address_answer).await? {
                 let answer = self
                     .resolver
                     .lookup(&format!("_25._tcp.{base}"), RecordType::TLSA)
@@ -171,33 +175,34 @@ impl Routes {
                         RData::TLSA(tlsa) => Some(tlsa),
                         _ => None,
                     });
-                    exchanger.tlsa = Some((base, records.collect()));
+                    host.tlsa = Some((base, records.collect()));
                     break;
                 }
             }
         }
-        Ok((Arc::new(exchanger), ttl))
+        Ok((Arc::new(host), ttl))
     }
 
     /// Returns the candidate TLSA base names of a host (RFC 7672 2.2.2). Unsigned zones are not queried, because some of their
     /// servers fail on TLSA queries.
     async fn tlsa_bases(&self, name: &str, addresses: &Answer) -> Result<Vec<String>, LookupError> {
-        Ok(match (&addresses.alias_of, addresses.is_secure) {
+        Ok(match (&addresses.canonical_name, addresses.is_secure) {
             (target, true) => target.iter().cloned().chain([name.to_owned()]).collect(),
             (Some(_), false) if self.resolver.lookup(name, RecordType::CNAME).await?.is_secure => vec![name.to_owned()],
             (_, false) => Vec::new(),
         })
     }
 
-    fn mx_host_at(&self, mut addresses: Vec<IpAddr>) -> MxHost {
-        let leads_nowhere = |address: &IpAddr| address.is_loopback() || address.is_unspecified();
-        let is_ours = |address: &IpAddr| !leads_nowhere(address) && self.own_hosts.addresses.contains(address);
+    fn mx_host_from_addresses(&self, mut addresses: Vec<IpAddr>) -> MxHost {
+        let is_loopback_or_unspecified = |address: &IpAddr| address.is_loopback() || address.is_unspecified();
+        let is_ours =
+            |address: &IpAddr| !is_loopback_or_unspecified(address) && self.own_hosts.addresses.contains(address);
         let is_ourselves = addresses.iter().any(is_ours);
-        let is_loopback = !addresses.is_empty() && addresses.iter().all(leads_nowhere);
+        let is_loopback = !addresses.is_empty() && addresses.iter().all(is_loopback_or_unspecified);
         addresses.retain(|address| !is_ourselves && is_remote_address(*address));
         MxHost {
             addresses,
-            is_ourselves,
+            is_own_cluster: is_ourselves,
             is_loopback,
             tlsa: None,
         }
@@ -212,7 +217,7 @@ impl Route {
         let dane = host
             .tlsa
             .as_ref()
-            .and_then(|(base, records)| Dane::of(base, domain, records));
+            .and_then(|(base, records)| Dane::from_records(base, domain, records));
         match (dane, &self.policy) {
             // RFC 8461 2: DANE takes precedence. But an attacker who can forge the MX records can name a host with their own TLSA
             // records.
@@ -230,13 +235,13 @@ impl Route {
 }
 
 impl OwnHosts {
-    fn of(cluster: &ClusterConfig) -> Self {
+    fn from_config(cluster: &ClusterConfig) -> Self {
         let mut names = Vec::from_iter(cluster.service.all_names().iter().map(Domain::to_string));
         let mut addresses = cluster.service.floating_addresses.clone();
         for node in &cluster.nodes {
             // Skip a node that does not listen on port 25: another mail server may use that port on the machine.
             let smtp = node.listeners.get(&Listener::Smtp);
-            let Some(smtp) = smtp.filter(|at| at.port == Listener::Smtp.standard_port()) else {
+            let Some(smtp) = smtp.filter(|listener| listener.port == Listener::Smtp.standard_port()) else {
                 continue;
             };
             addresses.extend(node.public_addresses.iter().chain(&smtp.bind));
@@ -253,35 +258,35 @@ impl OwnHosts {
 /// Adds the TTL to a lookup result. A failure is cached for the minimum time.
 async fn with_ttl<T>(look_up: impl Future<Output = Result<(T, Duration), Attempt>>) -> (Result<T, Attempt>, Duration) {
     match look_up.await {
-        Ok((found, ttl)) => (Ok(found), ttl),
+        Ok((value, ttl)) => (Ok(value), ttl),
         Err(attempt) => (Err(attempt), Duration::ZERO),
     }
 }
 
-fn hosts_of(domain: &Domain, answer: &Answer) -> Result<Vec<(u16, Domain)>, Attempt> {
+fn mx_hosts_from_answer(domain: &Domain, answer: &Answer) -> Result<Vec<(u16, Domain)>, Attempt> {
     if !answer.name_exists {
         return Err(local_result(
             StatusCode(5, 1, 2),
             format!("the domain {domain} does not exist"),
         ));
     }
-    let named = Vec::from_iter(answer.records.iter().filter_map(|record| match record {
-        RData::MX(mx) => Some((mx.preference, text_of(&mx.exchange))),
+    let mx_records = Vec::from_iter(answer.records.iter().filter_map(|record| match record {
+        RData::MX(mx) => Some((mx.preference, name_to_string(&mx.exchange))),
         _ => None,
     }));
-    if named.is_empty() {
+    if mx_records.is_empty() {
         return Ok(vec![(0, domain.clone())]);
     }
-    if named.iter().all(|(_, name)| name.is_empty()) {
+    if mx_records.iter().all(|(_, name)| name.is_empty()) {
         return Err(local_result(
             StatusCode(5, 1, 10),
             format!("the domain {domain} takes no mail (null MX)"),
         ));
     }
-    let legal = named
+    let valid_hosts = mx_records
         .iter()
         .filter_map(|(preference, name)| Some((*preference, Domain::new(name).ok()?)));
-    let mut hosts = Vec::from_iter(legal);
+    let mut hosts = Vec::from_iter(valid_hosts);
     hosts.sort_by_key(|(preference, _)| *preference);
     hosts.truncate(MX_HOSTS_MAX);
     match hosts.is_empty() {
@@ -294,14 +299,17 @@ fn hosts_of(domain: &Domain, answer: &Answer) -> Result<Vec<(u16, Domain)>, Atte
 }
 
 /// Looks up the addresses of each type in `kinds`. A failed lookup is an error only if the other type yields no address.
-pub(super) async fn addresses_of(
+pub(super) async fn look_up_addresses(
     resolver: &Resolver,
     name: &str,
     kinds: &[RecordType],
 ) -> Result<Vec<Answer>, LookupError> {
-    let asked = join_all(kinds.iter().map(|kind| resolver.lookup(name, *kind))).await;
-    let has_some = asked.iter().flatten().any(|answer| !answer.records.is_empty());
-    asked.into_iter().filter(|asked| asked.is_ok() || !has_some).collect()
+    let lookups = join_all(kinds.iter().map(|kind| resolver.lookup(name, *kind))).await;
+    let has_address = lookups.iter().flatten().any(|answer| !answer.records.is_empty());
+    lookups
+        .into_iter()
+        .filter(|lookups| lookups.is_ok() || !has_address)
+        .collect()
 }
 
 /// Returns the first addresses, alternating IPv4 and IPv6, because one of the two families may be down entirely.

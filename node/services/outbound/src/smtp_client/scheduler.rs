@@ -7,7 +7,7 @@
 //! |---|---|---|
 //! | per host (`permits`) | one at first, more with each connection that the host accepts | A host's backlog waits only here. So hosts are served fairly, and a dead host costs one connection. |
 //! | connection (`connection_permits`) | [`CONNECTIONS_MAX`]; fewer for unknown or dead hosts | Limits file descriptors. |
-//! | work (`work_permits`) | [`TURNS_MAX`] | Limits work and memory. A connection releases it while the remote server is slow, so thousands of silent hosts delay no other mail. |
+//! | work (`work_permits`) | [`WORK_PERMITS_MAX`] | Limits work and memory. A connection releases it while the remote server is slow, so thousands of silent hosts delay no other mail. |
 //!
 //! A host that has failed is in backoff ([`Backoff`]): messages for the host get the same failure immediately. After the backoff,
 //! one message retries the host.
@@ -26,35 +26,36 @@ use tokio::time::{Instant, timeout};
 use super::connection::ConnectionParams;
 use super::error::ConnectionError;
 use super::limits::{
-    CONNECT_WITHIN, CONNECTIONS_MAX, HOST_AWAITED, HOST_KEPT, HOST_WAITING_MAX, HOSTS_KEPT_MAX, IDLE_KEPT, IDLE_MAX,
-    NARROWED_FOR, PUT_OFF_MAX, PUT_OFF_MIN, REST_MAX, REST_MIN, RETRIALS_MAX, SILENT_AFTER, SILENT_WAITING_MAX,
-    TRIALS_MAX, TURNS_MAX, WIDENED_BY,
+    BACKOFF_MAX, BACKOFF_MIN, CONNECT_TIMEOUT, CONNECTIONS_MAX, DEFER_DELAY_MAX, DEFER_DELAY_MIN,
+    FAILED_HOST_TRIALS_MAX, HOST_LIMIT_FREEZE_PERIOD, HOST_LIMIT_INCREMENT, HOST_STATE_TTL, HOST_WAIT_TIMEOUT,
+    HOST_WAITING_MAX, HOSTS_TRACKED_MAX, IDLE_CONNECTIONS_MAX, IDLE_TIMEOUT, SILENT_HOST_THRESHOLD, SILENT_WAITING_MAX,
+    TRIAL_CONNECTIONS_MAX, WORK_PERMITS_MAX,
 };
 
 /// Grants connection leases per host. `C` is the connection type.
 pub(super) struct Scheduler<C> {
     hosts: Mutex<HashMap<SocketAddr, Arc<Host<C>>>>,
     connection_permits: Semaphore,
-    trials: Semaphore,
-    retrials: Semaphore,
+    trial_permits: Semaphore,
+    failed_host_trial_permits: Semaphore,
     work_permits: Semaphore,
     /// Messages request their first work permit one at a time, so connections that reacquire a work permit have priority.
-    admission: Semaphore,
-    idle: Arc<Semaphore>,
-    waiting_for_silent: Semaphore,
+    admission_gate: Semaphore,
+    idle_slots: Arc<Semaphore>,
+    silent_host_wait_slots: Semaphore,
 }
 
 /// This node's limits for one host.
 #[derive(Clone, Copy)]
 pub(super) struct HostLimits {
-    pub(super) connections: usize,
+    pub(super) connections_max: usize,
     /// Whether all mail goes to this host. If so, its backlog delays no other host.
-    pub(super) is_for_all: bool,
+    pub(super) is_default_smarthost: bool,
 }
 
 struct Host<C> {
     permits: Arc<Semaphore>,
-    waiting: Semaphore,
+    wait_slots: Semaphore,
     state: Mutex<HostState<C>>,
 }
 
@@ -64,25 +65,25 @@ struct HostState<C> {
     limit_max: usize,
     limit_frozen_until: Instant,
     /// The number of leases whose connection is open.
-    active: usize,
+    active_connections: usize,
     /// The idle connections, oldest first.
-    idle: Vec<Idle<C>>,
+    idle_connections: Vec<IdleConnection<C>>,
     /// Whether the last connection to the host became ready.
-    is_proven: bool,
+    is_known_good: bool,
     /// When the current trial connection started. Only set while the host is not known to be good.
-    tried_since: Option<Instant>,
-    leased_at: Instant,
+    trial_started_at: Option<Instant>,
+    last_leased_at: Instant,
     /// How long the last message waited for its per-host permit.
-    waited: Duration,
+    last_wait: Duration,
     /// The retry time given to the last deferred message.
     deferred_until: Instant,
     /// The backoff after a failure that affects all mail for the host.
     backoff: Option<Backoff>,
     /// The backoffs after failures that affect only mail with these connection parameters.
-    backoffs: HashMap<ConnectionParams, Backoff>,
+    backoffs_by_params: HashMap<ConnectionParams, Backoff>,
 }
 
-struct Idle<C> {
+struct IdleConnection<C> {
     connection: C,
     since: Instant,
     _permit: OwnedSemaphorePermit,
@@ -90,13 +91,13 @@ struct Idle<C> {
 
 struct Backoff {
     error: ConnectionError,
-    length: Duration,
+    duration: Duration,
     until: Instant,
 }
 
 /// Why a message gets no lease.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Denied {
+pub(super) enum LeaseDenied {
     InBackoff(ConnectionError),
     /// Too many messages are waiting for the host, or this message has waited too long. The message may be retried after this
     /// delay.
@@ -111,7 +112,7 @@ pub(super) struct Lease<'a, C> {
     params: &'a ConnectionParams,
     host_permit: Option<OwnedSemaphorePermit>,
     /// The trial permits, held until the host has responded.
-    trial: Vec<SemaphorePermit<'a>>,
+    trial_permits: Vec<SemaphorePermit<'a>>,
     is_active: bool,
     _connection_permit: SemaphorePermit<'a>,
 }
@@ -119,7 +120,7 @@ pub(super) struct Lease<'a, C> {
 /// The work permit of a connection.
 pub(super) struct WorkPermit<'a> {
     semaphore: &'a Semaphore,
-    held: Option<SemaphorePermit<'a>>,
+    permit: Option<SemaphorePermit<'a>>,
 }
 
 impl<C> Scheduler<C> {
@@ -127,12 +128,12 @@ impl<C> Scheduler<C> {
         Self {
             hosts: Mutex::default(),
             connection_permits: Semaphore::new(CONNECTIONS_MAX),
-            trials: Semaphore::new(TRIALS_MAX),
-            retrials: Semaphore::new(RETRIALS_MAX),
-            work_permits: Semaphore::new(TURNS_MAX),
-            admission: Semaphore::new(1),
-            idle: Arc::new(Semaphore::new(IDLE_MAX)),
-            waiting_for_silent: Semaphore::new(SILENT_WAITING_MAX),
+            trial_permits: Semaphore::new(TRIAL_CONNECTIONS_MAX),
+            failed_host_trial_permits: Semaphore::new(FAILED_HOST_TRIALS_MAX),
+            work_permits: Semaphore::new(WORK_PERMITS_MAX),
+            admission_gate: Semaphore::new(1),
+            idle_slots: Arc::new(Semaphore::new(IDLE_CONNECTIONS_MAX)),
+            silent_host_wait_slots: Semaphore::new(SILENT_WAITING_MAX),
         }
     }
 
@@ -142,41 +143,44 @@ impl<C> Scheduler<C> {
         address: SocketAddr,
         params: &'a ConnectionParams,
         limits: HostLimits,
-    ) -> Result<Lease<'a, C>, Denied> {
+    ) -> Result<Lease<'a, C>, LeaseDenied> {
         let host = lock(&self.hosts)
             .entry(address)
             .or_insert_with(|| Host::new(limits))
             .clone();
         let host_permit = self.acquire_host_permit(&host, params).await?;
-        let (is_proven, is_dead) = {
+        let (is_known_good, is_dead) = {
             let state = lock(&host.state);
-            (state.is_proven, state.backoff.is_some())
+            (state.is_known_good, state.backoff.is_some())
         };
-        let mut trial = Vec::new();
+        let mut held_trial_permits = Vec::new();
         if is_dead {
-            match timeout(SILENT_AFTER, permit(&self.retrials)).await {
-                Ok(permit) => trial.push(permit),
+            match timeout(SILENT_HOST_THRESHOLD, acquire_permit(&self.failed_host_trial_permits)).await {
+                Ok(permit) => held_trial_permits.push(permit),
                 // Other dead hosts hold all trial permits for failed hosts. Extend the backoff, so that messages for this host do
                 // not pile up here.
                 Err(_) => lock(&host.state).extend_backoff()?,
             }
         }
-        if !is_proven {
-            trial.push(permit(&self.trials).await);
+        if !is_known_good {
+            held_trial_permits.push(acquire_permit(&self.trial_permits).await);
         }
-        let connection_permit = permit(&self.connection_permits).await;
-        let _entrance = permit(&self.admission).await;
-        let (semaphore, held) = (&self.work_permits, Some(permit(&self.work_permits).await));
-        if !is_proven {
-            lock(&host.state).tried_since = Some(Instant::now());
+        let connection_permit = acquire_permit(&self.connection_permits).await;
+        let _admission_permit = acquire_permit(&self.admission_gate).await;
+        let (semaphore, held) = (&self.work_permits, Some(acquire_permit(&self.work_permits).await));
+        if !is_known_good {
+            lock(&host.state).trial_started_at = Some(Instant::now());
         }
         Ok(Lease {
-            work_permit: WorkPermit { semaphore, held },
+            work_permit: WorkPermit {
+                semaphore,
+                permit: held,
+            },
             scheduler: self,
             host,
             params,
             host_permit: Some(host_permit),
-            trial,
+            trial_permits: held_trial_permits,
             is_active: false,
             _connection_permit: connection_permit,
         })
@@ -186,27 +190,27 @@ impl<C> Scheduler<C> {
         &self,
         host: &Host<C>,
         params: &ConnectionParams,
-    ) -> Result<OwnedSemaphorePermit, Denied> {
-        let since = Instant::now();
-        let _waiting = host.waiting.try_acquire().map_err(|_| lock(&host.state).defer())?;
-        let (mut host_permit, mut waiting_for_silent) = (pin!(host.permits.clone().acquire_owned()), None);
+    ) -> Result<OwnedSemaphorePermit, LeaseDenied> {
+        let wait_start = Instant::now();
+        let _wait_slot = host.wait_slots.try_acquire().map_err(|_| lock(&host.state).defer())?;
+        let (mut host_permit, mut silent_wait_slot) = (pin!(host.permits.clone().acquire_owned()), None);
         loop {
             {
                 let mut state = lock(&host.state);
                 state.check_backoff(params)?;
-                if HOST_AWAITED <= since.elapsed() {
-                    state.waited = HOST_AWAITED;
+                if HOST_WAIT_TIMEOUT <= wait_start.elapsed() {
+                    state.last_wait = HOST_WAIT_TIMEOUT;
                     return Err(state.defer());
                 }
-                if state.is_silent() && waiting_for_silent.is_none() {
-                    let permit = self.waiting_for_silent.try_acquire();
-                    waiting_for_silent = Some(permit.map_err(|_| Denied::Busy(CONNECT_WITHIN))?);
+                if state.is_silent() && silent_wait_slot.is_none() {
+                    let permit = self.silent_host_wait_slots.try_acquire();
+                    silent_wait_slot = Some(permit.map_err(|_| LeaseDenied::Busy(CONNECT_TIMEOUT))?);
                 }
             }
-            if let Ok(host_permit) = timeout(SILENT_AFTER, &mut host_permit).await {
+            if let Ok(host_permit) = timeout(SILENT_HOST_THRESHOLD, &mut host_permit).await {
                 let mut state = lock(&host.state);
                 state.check_backoff(params)?;
-                (state.leased_at, state.waited) = (Instant::now(), since.elapsed());
+                (state.last_leased_at, state.last_wait) = (Instant::now(), wait_start.elapsed());
                 return Ok(host_permit.expect("the semaphore is never closed"));
             }
         }
@@ -214,30 +218,36 @@ impl<C> Scheduler<C> {
 
     /// Closes connections that have been idle for too long, and evicts hosts that get no mail.
     pub(super) fn evict_idle(&self) {
-        let (now, mut closed, mut resting) = (Instant::now(), Vec::new(), 0);
+        let (now, mut closed, mut hosts_in_backoff) = (Instant::now(), Vec::new(), 0);
         let mut hosts = lock(&self.hosts);
-        let retention = if hosts.len() > HOSTS_KEPT_MAX {
+        let retention = if hosts.len() > HOSTS_TRACKED_MAX {
             Duration::ZERO
         } else {
-            HOST_KEPT
+            HOST_STATE_TTL
         };
         hosts.retain(|_, host| {
             let mut state = lock(&host.state);
-            closed.extend(state.idle.extract_if(.., |idle| idle.since + IDLE_KEPT <= now));
-            state.backoffs.retain(|_, backoff| now < backoff.until + HOST_KEPT);
-            resting += u32::from(
+            closed.extend(
+                state
+                    .idle_connections
+                    .extract_if(.., |idle| idle.since + IDLE_TIMEOUT <= now),
+            );
+            state
+                .backoffs_by_params
+                .retain(|_, backoff| now < backoff.until + HOST_STATE_TTL);
+            hosts_in_backoff += u32::from(
                 state
                     .backoff
                     .iter()
-                    .chain(state.backoffs.values())
+                    .chain(state.backoffs_by_params.values())
                     .any(|backoff| now < backoff.until),
             );
-            Arc::strong_count(host) > 1 || !state.idle.is_empty() || now < state.leased_at + retention
+            Arc::strong_count(host) > 1 || !state.idle_connections.is_empty() || now < state.last_leased_at + retention
         });
         // Closing a connection makes system calls, so release the lock first.
         drop(hosts);
         drop(closed);
-        metrics::gauge!("holdfast_outbound_hosts_resting").set(resting);
+        metrics::gauge!("holdfast_outbound_hosts_resting").set(hosts_in_backoff);
     }
 }
 
@@ -246,24 +256,24 @@ impl<C> Host<C> {
         let now = Instant::now();
         Arc::new(Self {
             permits: Arc::new(Semaphore::new(1)),
-            waiting: Semaphore::new(if limits.is_for_all {
+            wait_slots: Semaphore::new(if limits.is_default_smarthost {
                 Semaphore::MAX_PERMITS
             } else {
                 HOST_WAITING_MAX
             }),
             state: Mutex::new(HostState {
                 limit: 1,
-                limit_max: limits.connections,
+                limit_max: limits.connections_max,
                 limit_frozen_until: now,
-                active: 0,
-                idle: Vec::new(),
-                is_proven: false,
-                tried_since: None,
-                leased_at: now,
-                waited: Duration::ZERO,
+                active_connections: 0,
+                idle_connections: Vec::new(),
+                is_known_good: false,
+                trial_started_at: None,
+                last_leased_at: now,
+                last_wait: Duration::ZERO,
                 deferred_until: now,
                 backoff: None,
-                backoffs: HashMap::new(),
+                backoffs_by_params: HashMap::new(),
             }),
         })
     }
@@ -271,51 +281,56 @@ impl<C> Host<C> {
 
 impl<C> HostState<C> {
     fn is_silent(&self) -> bool {
-        self.tried_since.is_some_and(|since| SILENT_AFTER <= since.elapsed())
+        self.trial_started_at
+            .is_some_and(|since| SILENT_HOST_THRESHOLD <= since.elapsed())
     }
 
     /// Returns an error during a backoff. The backoff of a host continues while the retry connection gets no response.
-    fn check_backoff(&self, params: &ConnectionParams) -> Result<(), Denied> {
+    fn check_backoff(&self, params: &ConnectionParams) -> Result<(), LeaseDenied> {
         let now = Instant::now();
-        let of_host = self
+        let host_backoff = self
             .backoff
             .as_ref()
             .filter(|backoff| now < backoff.until || self.is_silent());
-        match of_host.or_else(|| self.backoffs.get(params).filter(|backoff| now < backoff.until)) {
-            Some(backoff) => Err(Denied::InBackoff(backoff.error.clone())),
+        match host_backoff.or_else(|| {
+            self.backoffs_by_params
+                .get(params)
+                .filter(|backoff| now < backoff.until)
+        }) {
+            Some(backoff) => Err(LeaseDenied::InBackoff(backoff.error.clone())),
             None => Ok(()),
         }
     }
 
     /// Extends the backoff of a host, unless the host has recovered.
-    fn extend_backoff(&mut self) -> Result<(), Denied> {
+    fn extend_backoff(&mut self) -> Result<(), LeaseDenied> {
         let Some(backoff) = &mut self.backoff else {
             return Ok(());
         };
-        backoff.until = Instant::now() + REST_MIN;
-        Err(Denied::InBackoff(backoff.error.clone()))
+        backoff.until = Instant::now() + BACKOFF_MIN;
+        Err(LeaseDenied::InBackoff(backoff.error.clone()))
     }
 
     /// Defers a message. The retry times of deferred messages are spaced at the rate at which the host has been accepting
     /// messages, so that the queue claims each message only a few times.
-    fn defer(&mut self) -> Denied {
-        let (now, pace) = (Instant::now(), self.waited / HOST_WAITING_MAX as u32);
-        self.deferred_until = (self.deferred_until + pace).clamp(now + PUT_OFF_MIN, now + PUT_OFF_MAX);
-        Denied::Busy(self.deferred_until - now)
+    fn defer(&mut self) -> LeaseDenied {
+        let (now, spacing) = (Instant::now(), self.last_wait / HOST_WAITING_MAX as u32);
+        self.deferred_until = (self.deferred_until + spacing).clamp(now + DEFER_DELAY_MIN, now + DEFER_DELAY_MAX);
+        LeaseDenied::Busy(self.deferred_until - now)
     }
 }
 
 impl Backoff {
     /// Returns the backoff that follows `error`. Connections that fail at the same time count as one failure.
-    fn after(earlier: Option<Self>, error: &ConnectionError) -> Self {
+    fn next(earlier: Option<Self>, error: &ConnectionError) -> Self {
         let length = match earlier {
             Some(earlier) if Instant::now() < earlier.until => return earlier,
-            Some(earlier) => REST_MAX.min(2 * earlier.length),
-            None => REST_MIN,
+            Some(earlier) => BACKOFF_MAX.min(2 * earlier.duration),
+            None => BACKOFF_MIN,
         };
         Self {
             error: error.clone(),
-            length,
+            duration: length,
             until: Instant::now() + length,
         }
     }
@@ -325,60 +340,60 @@ impl<C> Lease<'_, C> {
     /// Returns an idle connection for which `fits` is true. If there is none, the caller opens a new connection.
     pub(super) fn reuse(&mut self, fits: impl Fn(&C) -> bool) -> Option<C> {
         let mut state = lock(&self.host.state);
-        let Some(at) = state.idle.iter().rposition(|idle| fits(&idle.connection)) else {
+        let Some(index) = state.idle_connections.iter().rposition(|idle| fits(&idle.connection)) else {
             // The new connection must not exceed the host's limit.
-            let is_full = state.idle.len() > self.host.permits.available_permits();
-            let closed = is_full.then(|| state.idle.remove(0));
+            let is_full = state.idle_connections.len() > self.host.permits.available_permits();
+            let closed = is_full.then(|| state.idle_connections.remove(0));
             drop(state);
             drop(closed);
             return None;
         };
-        state.active += usize::from(!std::mem::replace(&mut self.is_active, true));
-        Some(state.idle.remove(at).connection)
+        state.active_connections += usize::from(!std::mem::replace(&mut self.is_active, true));
+        Some(state.idle_connections.remove(index).connection)
     }
 
     /// Records that a new connection is ready.
-    pub(super) fn opened(&mut self) {
-        self.trial.clear();
+    pub(super) fn record_opened(&mut self) {
+        self.trial_permits.clear();
         let mut state = lock(&self.host.state);
-        state.active += usize::from(!std::mem::replace(&mut self.is_active, true));
-        (state.is_proven, state.tried_since, state.backoff) = (true, None, None);
-        state.backoffs.remove(self.params);
+        state.active_connections += usize::from(!std::mem::replace(&mut self.is_active, true));
+        (state.is_known_good, state.trial_started_at, state.backoff) = (true, None, None);
+        state.backoffs_by_params.remove(self.params);
         if state.limit_frozen_until <= Instant::now() {
-            let more = WIDENED_BY.min(state.limit_max - state.limit);
-            state.limit += more;
-            self.host.permits.add_permits(more);
+            let increment = HOST_LIMIT_INCREMENT.min(state.limit_max - state.limit);
+            state.limit += increment;
+            self.host.permits.add_permits(increment);
         }
     }
 
     /// Records that the connection did not become ready, or that the server rejected it. Returns true if the host has merely
     /// reached its connection limit. The message can then wait for an existing connection.
-    pub(super) fn failed(mut self, error: &ConnectionError) -> bool {
+    pub(super) fn record_failure(mut self, error: &ConnectionError) -> bool {
         let mut state = lock(&self.host.state);
-        state.active -= usize::from(std::mem::take(&mut self.is_active));
+        state.active_connections -= usize::from(std::mem::take(&mut self.is_active));
         if !error.cause.affects_host() {
-            let backoff = Backoff::after(state.backoffs.remove(self.params), error);
-            state.backoffs.insert(self.params.clone(), backoff);
+            let backoff = Backoff::next(state.backoffs_by_params.remove(self.params), error);
+            state.backoffs_by_params.insert(self.params.clone(), backoff);
             return false;
         }
-        let has_enough = state.limit > 1 && state.active + state.idle.len() > 0;
+        let is_at_connection_limit = state.limit > 1 && state.active_connections + state.idle_connections.len() > 0;
         if let Some(host_permit) = self.host_permit.take_if(|_| state.limit > 1) {
             host_permit.forget();
             state.limit -= 1;
         }
         state.limit -= self.host.permits.forget_permits(state.limit - 1);
-        if has_enough {
-            state.limit_frozen_until = Instant::now() + NARROWED_FOR;
+        if is_at_connection_limit {
+            state.limit_frozen_until = Instant::now() + HOST_LIMIT_FREEZE_PERIOD;
         } else {
-            (state.is_proven, state.backoff) = (false, Some(Backoff::after(state.backoff.take(), error)));
+            (state.is_known_good, state.backoff) = (false, Some(Backoff::next(state.backoff.take(), error)));
         }
-        has_enough
+        is_at_connection_limit
     }
 
     /// Pools `connection` for the next message, unless the idle pool is full.
     pub(super) fn return_to_pool(self, connection: C) {
-        if let Ok(permit) = self.scheduler.idle.clone().try_acquire_owned() {
-            lock(&self.host.state).idle.push(Idle {
+        if let Ok(permit) = self.scheduler.idle_slots.clone().try_acquire_owned() {
+            lock(&self.host.state).idle_connections.push(IdleConnection {
                 connection,
                 since: Instant::now(),
                 _permit: permit,
@@ -390,9 +405,9 @@ impl<C> Lease<'_, C> {
 impl<C> Drop for Lease<'_, C> {
     fn drop(&mut self) {
         let mut state = lock(&self.host.state);
-        state.active -= usize::from(self.is_active);
-        if !self.trial.is_empty() {
-            state.tried_since = None;
+        state.active_connections -= usize::from(self.is_active);
+        if !self.trial_permits.is_empty() {
+            state.trial_started_at = None;
         }
     }
 }
@@ -401,24 +416,24 @@ impl WorkPermit<'_> {
     /// Waits for the remote server. If that takes longer than `slow_after`, releases the permit to another connection.
     pub(super) async fn wait<T>(&mut self, slow_after: Duration, remote: impl Future<Output = T>) -> T {
         let mut remote = pin!(remote);
-        if self.held.is_some() {
-            if let Ok(done) = timeout(slow_after, &mut remote).await {
-                return done;
+        if self.permit.is_some() {
+            if let Ok(output) = timeout(slow_after, &mut remote).await {
+                return output;
             }
-            self.held = None;
+            self.permit = None;
         }
         remote.await
     }
 
     /// Reacquires the permit, if it was released.
     pub(super) async fn resume(&mut self) {
-        if self.held.is_none() {
-            self.held = Some(permit(self.semaphore).await);
+        if self.permit.is_none() {
+            self.permit = Some(acquire_permit(self.semaphore).await);
         }
     }
 }
 
-async fn permit(semaphore: &Semaphore) -> SemaphorePermit<'_> {
+async fn acquire_permit(semaphore: &Semaphore) -> SemaphorePermit<'_> {
     semaphore.acquire().await.expect("the semaphore is never closed")
 }
 
@@ -438,13 +453,13 @@ mod tests {
     use super::*;
     use crate::smtp_client::connection::Via;
     use crate::smtp_client::error::Cause;
-    use crate::smtp_client::limits::{CONNECT_SLOW_AFTER, HOST_CONNECTIONS_MAX};
+    use crate::smtp_client::limits::{HOST_CONNECTIONS_MAX, SLOW_CONNECT_THRESHOLD};
     use crate::smtp_client::tls::TlsRequirement;
 
     const ROUND_TRIP: Duration = Duration::from_millis(10);
-    const SHARE: HostLimits = HostLimits {
-        connections: HOST_CONNECTIONS_MAX,
-        is_for_all: false,
+    const HOST_LIMITS: HostLimits = HostLimits {
+        connections_max: HOST_CONNECTIONS_MAX,
+        is_default_smarthost: false,
     };
 
     /// A host that accepts a fixed number of connections and refuses further ones. With a capacity of zero it drops packets.
@@ -454,7 +469,7 @@ mod tests {
         room: usize,
         tried: AtomicUsize,
         /// Each open connection holds a clone, so the reference count gives the number of connections.
-        open: Arc<()>,
+        open_connections: Arc<()>,
     }
 
     fn remote_host(number: u32, capacity: usize) -> RemoteHost {
@@ -480,34 +495,37 @@ mod tests {
 
         /// Returns whether the message was sent, and how long that took.
         async fn send(&self, scheduler: &Scheduler<Arc<()>>) -> (bool, Duration) {
-            let (terms, begun) = (params("mx"), Instant::now());
-            while let Ok(mut lease) = scheduler.lease(self.address(), &terms, SHARE).await {
+            let (connection_params, start) = (params("mx"), Instant::now());
+            while let Ok(mut lease) = scheduler.lease(self.address(), &connection_params, HOST_LIMITS).await {
                 let connection = match lease.reuse(|_| true) {
                     Some(connection) => connection,
                     None => {
                         self.tried.fetch_add(1, Relaxed);
-                        let takes = if self.room == 0 { CONNECT_WITHIN } else { ROUND_TRIP };
-                        lease.work_permit.wait(CONNECT_SLOW_AFTER, sleep(takes)).await;
-                        if Arc::strong_count(&self.open) > self.room {
-                            match lease.failed(&ConnectionError::new(Cause::Unreachable, "no")) {
+                        let connect_time = if self.room == 0 { CONNECT_TIMEOUT } else { ROUND_TRIP };
+                        lease
+                            .work_permit
+                            .wait(SLOW_CONNECT_THRESHOLD, sleep(connect_time))
+                            .await;
+                        if Arc::strong_count(&self.open_connections) > self.room {
+                            match lease.record_failure(&ConnectionError::new(Cause::Unreachable, "no")) {
                                 true => continue,
                                 false => break,
                             }
                         }
-                        lease.opened();
-                        self.open.clone()
+                        lease.record_opened();
+                        self.open_connections.clone()
                     }
                 };
                 sleep(ROUND_TRIP).await;
                 lease.return_to_pool(connection);
-                return (true, begun.elapsed());
+                return (true, start.elapsed());
             }
-            (false, begun.elapsed())
+            (false, start.elapsed())
         }
 
         async fn send_many(&self, scheduler: &Scheduler<Arc<()>>, messages: usize) -> usize {
-            let all = join_all((0..messages).map(|_| self.send(scheduler))).await;
-            all.iter().filter(|(is_sent, _)| *is_sent).count()
+            let results = join_all((0..messages).map(|_| self.send(scheduler))).await;
+            results.iter().filter(|(is_sent, _)| *is_sent).count()
         }
     }
 
@@ -515,53 +533,66 @@ mod tests {
     async fn silent_hosts_cost_one_connection_each_and_delay_no_healthy_host() {
         let scheduler = Scheduler::new();
         let dead = Vec::from_iter((0..1_600).map(|number| remote_host(number, 0)));
-        let living = remote_host(9_999, 100);
+        let healthy = remote_host(9_999, 100);
         let messages = dead.iter().cycle().take(3 * dead.len());
-        let (others, (is_sent, took)) = tokio::join!(join_all(messages.map(|host| host.send(&scheduler))), async {
-            sleep(ROUND_TRIP).await;
-            living.send(&scheduler).await
-        });
-        assert!(is_sent && took < Duration::from_secs(1), "{took:?}");
+        let (dead_results, (is_sent, elapsed)) =
+            tokio::join!(join_all(messages.map(|host| host.send(&scheduler))), async {
+                sleep(ROUND_TRIP).await;
+                healthy.send(&scheduler).await
+            });
+        assert!(is_sent && elapsed < Duration::from_secs(1), "{elapsed:?}");
         assert!(dead.iter().all(|host| host.tried.load(Relaxed) == 1));
-        let kept = others.iter().filter(|(_, took)| *took > 3 * SILENT_AFTER);
-        assert_eq!(kept.count(), dead.len() + SILENT_WAITING_MAX);
+        let delayed = dead_results
+            .iter()
+            .filter(|(_, elapsed)| *elapsed > 3 * SILENT_HOST_THRESHOLD);
+        assert_eq!(delayed.count(), dead.len() + SILENT_WAITING_MAX);
     }
 
     #[tokio::test(start_paused = true)]
     async fn unknown_hosts_leave_connection_permits_for_known_hosts() {
-        let (scheduler, known) = (Scheduler::new(), remote_host(9_999, 100));
-        known.send(&scheduler).await;
+        let (scheduler, known_host) = (Scheduler::new(), remote_host(9_999, 100));
+        known_host.send(&scheduler).await;
         let dead = Vec::from_iter((0..=CONNECTIONS_MAX as u32).map(|number| remote_host(number, 0)));
         let (_, sent) = tokio::join!(join_all(dead.iter().map(|host| host.send(&scheduler))), async {
-            sleep(CONNECT_WITHIN / 2).await;
-            known.send(&scheduler).await
+            sleep(CONNECT_TIMEOUT / 2).await;
+            known_host.send(&scheduler).await
         });
         assert_eq!(sent, (true, ROUND_TRIP));
     }
 
     #[tokio::test(start_paused = true)]
-    async fn dead_hosts_over_their_connection_share_keep_no_message_waiting() {
+    async fn messages_fail_fast_when_dead_hosts_exhaust_their_trial_permits() {
         let scheduler = Scheduler::new();
-        let dead = Vec::from_iter((0..RETRIALS_MAX as u32 + 100).map(|number| remote_host(number, 0)));
+        let dead = Vec::from_iter((0..FAILED_HOST_TRIALS_MAX as u32 + 100).map(|number| remote_host(number, 0)));
         join_all(dead.iter().map(|host| host.send(&scheduler))).await;
-        sleep(REST_MIN).await;
-        let again = join_all(dead.iter().map(|host| host.send(&scheduler))).await;
-        assert_eq!(again.iter().filter(|(_, took)| *took == SILENT_AFTER).count(), 100);
+        sleep(BACKOFF_MIN).await;
+        let retry_results = join_all(dead.iter().map(|host| host.send(&scheduler))).await;
+        assert_eq!(
+            retry_results
+                .iter()
+                .filter(|(_, took)| *took == SILENT_HOST_THRESHOLD)
+                .count(),
+            100
+        );
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_backlog_shares_the_connections_of_its_host_and_delays_no_other() {
         let (scheduler, busy, other) = (Scheduler::new(), remote_host(1, 100), remote_host(2, 100));
-        let (sent, beside) = tokio::join!(busy.send_many(&scheduler, HOST_WAITING_MAX + 10), async {
+        let (sent, other_result) = tokio::join!(busy.send_many(&scheduler, HOST_WAITING_MAX + 10), async {
             sleep(10 * ROUND_TRIP).await;
             other.send(&scheduler).await
         });
-        assert_eq!((sent, beside), (HOST_WAITING_MAX + 1, (true, 2 * ROUND_TRIP)));
+        assert_eq!((sent, other_result), (HOST_WAITING_MAX + 1, (true, 2 * ROUND_TRIP)));
         assert_eq!(busy.tried.load(Relaxed), HOST_CONNECTIONS_MAX);
-        sleep(IDLE_KEPT).await;
+        sleep(IDLE_TIMEOUT).await;
         scheduler.evict_idle();
-        assert_eq!(Arc::strong_count(&busy.open), 1, "idle connections are closed");
-        sleep(HOST_KEPT).await;
+        assert_eq!(
+            Arc::strong_count(&busy.open_connections),
+            1,
+            "idle connections are closed"
+        );
+        sleep(HOST_STATE_TTL).await;
         scheduler.evict_idle();
         assert!(lock(&scheduler.hosts).is_empty());
     }
@@ -576,30 +607,37 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn dead_host_backoff_grows_and_its_backlog_is_sent_on_recovery() {
         let (scheduler, dead) = (Scheduler::new(), remote_host(1, 0));
-        assert_eq!(dead.send(&scheduler).await, (false, CONNECT_WITHIN));
+        assert_eq!(dead.send(&scheduler).await, (false, CONNECT_TIMEOUT));
         assert_eq!(dead.send(&scheduler).await, (false, Duration::ZERO));
-        sleep(REST_MIN).await;
+        sleep(BACKOFF_MIN).await;
         let (first, late) = tokio::join!(dead.send(&scheduler), async {
-            sleep(SILENT_AFTER).await;
+            sleep(SILENT_HOST_THRESHOLD).await;
             dead.send(&scheduler).await
         });
-        assert_eq!((first, late), ((false, CONNECT_WITHIN), (false, Duration::ZERO)));
-        let back = remote_host(1, 100);
-        sleep(REST_MIN).await;
-        assert_eq!(back.send_many(&scheduler, 50).await, 0);
-        sleep(REST_MIN).await;
-        assert_eq!(back.send_many(&scheduler, 50).await, 50);
+        assert_eq!((first, late), ((false, CONNECT_TIMEOUT), (false, Duration::ZERO)));
+        let recovered = remote_host(1, 100);
+        sleep(BACKOFF_MIN).await;
+        assert_eq!(recovered.send_many(&scheduler, 50).await, 0);
+        sleep(BACKOFF_MIN).await;
+        assert_eq!(recovered.send_many(&scheduler, 50).await, 50);
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_wrong_certificate_for_one_name_stops_no_other_name_at_that_address() {
         let (scheduler, address) = (Scheduler::<()>::new(), remote_host(1, 1).address());
-        let (wrong, right, trouble) = (params("wrong"), params("right"), ConnectionError::new(Cause::Tls, "no"));
-        assert!(!scheduler.lease(address, &wrong, SHARE).await.unwrap().failed(&trouble));
-        assert_eq!(
-            scheduler.lease(address, &wrong, SHARE).await.err(),
-            Some(Denied::InBackoff(trouble))
+        let (wrong_name_params, right_name_params, tls_error) =
+            (params("wrong"), params("right"), ConnectionError::new(Cause::Tls, "no"));
+        assert!(
+            !scheduler
+                .lease(address, &wrong_name_params, HOST_LIMITS)
+                .await
+                .unwrap()
+                .record_failure(&tls_error)
         );
-        assert!(scheduler.lease(address, &right, SHARE).await.is_ok());
+        assert_eq!(
+            scheduler.lease(address, &wrong_name_params, HOST_LIMITS).await.err(),
+            Some(LeaseDenied::InBackoff(tls_error))
+        );
+        assert!(scheduler.lease(address, &right_name_params, HOST_LIMITS).await.is_ok());
     }
 }

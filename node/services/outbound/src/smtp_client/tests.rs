@@ -47,8 +47,8 @@ impl Authority {
             CertificateParams::new([name.to_owned()]).unwrap(),
             KeyPair::generate().unwrap(),
         );
-        let own = params.signed_by(&key, &self.0).unwrap();
-        (vec![own.der().clone(), self.0.der().clone()], key.into())
+        let leaf = params.signed_by(&key, &self.0).unwrap();
+        (vec![leaf.der().clone(), self.0.der().clone()], key.into())
     }
 }
 
@@ -63,12 +63,12 @@ struct Server {
     /// If set, the server closes the connection at an EHLO that arrives under TLS (`true`) or in clear text (`false`).
     closes_at_ehlo: Option<bool>,
     /// Whether the server greets with 521.
-    takes_no_mail: bool,
+    refuses_all_mail: bool,
     has_eight_bit: bool,
     /// The access tokens that the server accepts.
     tokens: Arc<Mutex<Vec<String>>>,
     /// Whether the server replies 421 to every message after the first on a connection.
-    takes_one_message: bool,
+    accepts_one_message: bool,
     /// Whether the server defers every recipient.
     greylists: bool,
     /// Every line received, prefixed with `+ ` if it arrived under TLS. An empty line marks the start of a connection.
@@ -88,7 +88,7 @@ impl Server {
     }
 
     /// Starts the server, and returns its smarthost table for the cluster file, followed by `extra_lines`.
-    async fn table(&self, more: &str) -> String {
+    async fn start_as_smarthost(&self, extra_lines: &str) -> String {
         let (server, listener) = (self.clone(), TcpListener::bind("127.0.0.1:0").await.unwrap());
         let port = listener.local_addr().unwrap().port();
         tokio::spawn(async move {
@@ -96,7 +96,7 @@ impl Server {
                 tokio::spawn(server.clone().serve(tcp));
             }
         });
-        format!("[[outbound.smarthost]]\nhost = '127.0.0.1'\nport = {port}\n{more}\n")
+        format!("[[outbound.smarthost]]\nhost = '127.0.0.1'\nport = {port}\n{extra_lines}\n")
     }
 
     async fn serve(self, tcp: TcpStream) -> io::Result<()> {
@@ -105,49 +105,49 @@ impl Server {
             Some(tls) if self.is_implicit => Either::Right(tls.accept(tcp).await?),
             _ => Either::Left(tcp),
         });
-        let code = if self.takes_no_mail { 521 } else { 220 };
+        let code = if self.refuses_all_mail { 521 } else { 220 };
         stream.write_all(format!("{code} far.test\r\n").as_bytes()).await?;
         let (mut line, mut messages, mut is_mute) = (String::new(), 0, false);
         while stream.read_line(&mut line).await? > 0 {
-            let (said, has_tls) = (std::mem::take(&mut line), matches!(stream.get_ref(), Either::Right(_)));
-            let said = said.trim_end();
+            let (command, has_tls) = (std::mem::take(&mut line), matches!(stream.get_ref(), Either::Right(_)));
+            let command = command.trim_end();
             self.received
                 .lock()
                 .unwrap()
-                .push(format!("{}{said}", if has_tls { "+ " } else { "" }));
-            is_mute |= said.contains("<mute@");
-            messages += u32::from(said == ".");
-            let reply = match said.split(' ').next().unwrap() {
+                .push(format!("{}{command}", if has_tls { "+ " } else { "" }));
+            is_mute |= command.contains("<mute@");
+            messages += u32::from(command == ".");
+            let reply = match command.split(' ').next().unwrap() {
                 "EHLO" if self.closes_at_ehlo == Some(has_tls) => break,
                 "EHLO" if self.has_eight_bit => "250-far.test\r\n250 8BITMIME",
                 "EHLO" if self.tls.is_some() && !has_tls => "250-far.test\r\n250-AUTH PLAIN\r\n250 STARTTLS",
                 "EHLO" => "250-far.test\r\n250-AUTH PLAIN XOAUTH2\r\n250 DSN",
                 "STARTTLS" => "220 go ahead",
-                "AUTH" if said.ends_with(" AHNpdGUAc2VjcmV0") => "235 welcome",
+                "AUTH" if command.ends_with(" AHNpdGUAc2VjcmV0") => "235 welcome",
                 "AUTH"
                     if self
                         .tokens
                         .lock()
                         .unwrap()
                         .iter()
-                        .any(|token| said == oauth::command(token)) =>
+                        .any(|token| command == oauth::command(token)) =>
                 {
                     "235 welcome"
                 }
                 "AUTH" => "535 5.7.8 wrong password",
-                "MAIL" if self.takes_one_message && messages > 0 => "421 enough",
+                "MAIL" if self.accepts_one_message && messages > 0 => "421 enough",
                 "RCPT" if self.greylists => "450 4.2.0 greylisted",
-                "RCPT" if said.contains("<nobody@") => "550 5.1.1 unknown",
-                "RCPT" if said.contains("<private@") => "530 5.7.0 log in first",
-                "RCPT" if said.contains("<many@") => "552 5.5.3 too many recipients",
-                "RCPT" if said.contains("<full@") => "552 5.2.2 full",
+                "RCPT" if command.contains("<nobody@") => "550 5.1.1 unknown",
+                "RCPT" if command.contains("<private@") => "530 5.7.0 log in first",
+                "RCPT" if command.contains("<many@") => "552 5.5.3 too many recipients",
+                "RCPT" if command.contains("<full@") => "552 5.2.2 full",
                 "DATA" => "354 go on",
                 "." if is_mute => break,
                 "HELO" | "MAIL" | "RCPT" | "RSET" | "." => "250 2.0.0 ok",
                 _ => continue,
             };
             stream.write_all(format!("{reply}\r\n").as_bytes()).await?;
-            if said == "STARTTLS" {
+            if command == "STARTTLS" {
                 let (Either::Left(tcp), Some(tls), false) = (stream.into_inner(), &self.tls, self.is_tls_broken) else {
                     break;
                 };
@@ -159,9 +159,9 @@ impl Server {
 
     /// Counts the received lines that begin with `start`. The empty string counts connections.
     fn count_received(&self, start: &str) -> usize {
-        let heard = self.received.lock().unwrap();
-        let is_such = |line: &&String| line.starts_with(start) && line.is_empty() == start.is_empty();
-        heard.iter().filter(is_such).count()
+        let lines = self.received.lock().unwrap();
+        let is_match = |line: &&String| line.starts_with(start) && line.is_empty() == start.is_empty();
+        lines.iter().filter(is_match).count()
     }
 }
 
@@ -175,12 +175,12 @@ async fn resolver(records: Vec<(&'static str, RData)>) -> SocketAddr {
         while let Ok((bytes, client)) = socket.recv_from(&mut packet).await {
             let mut message = Message::from_vec(&packet[..bytes]).unwrap().into_response();
             let (mut owner, kind) = (message.queries[0].name().clone(), message.queries[0].query_type());
-            let asked = owner.to_ascii();
+            let query_name = owner.to_ascii();
             let mut exists = false;
-            for (at, data) in &records {
-                let is_here = name(at) == owner;
-                exists |= is_here;
-                if is_here && [kind, RecordType::CNAME].contains(&data.record_type()) {
+            for (record_name, data) in &records {
+                let is_owner = name(record_name) == owner;
+                exists |= is_owner;
+                if is_owner && [kind, RecordType::CNAME].contains(&data.record_type()) {
                     message
                         .answers
                         .push(Record::from_rdata(owner.clone(), 60, data.clone()));
@@ -192,9 +192,9 @@ async fn resolver(records: Vec<(&'static str, RData)>) -> SocketAddr {
             let is_bogus =
                 owner.to_ascii().contains("bogus") || message.answers.iter().any(|one| one.data == text("bogus"));
             message.metadata.recursion_available = true;
-            message.metadata.authentic_data &= asked.contains("signed");
+            message.metadata.authentic_data &= query_name.contains("signed");
             message.metadata.response_code = match exists {
-                _ if asked.contains("broken") || is_bogus && !message.checking_disabled => ResponseCode::ServFail,
+                _ if query_name.contains("broken") || is_bogus && !message.checking_disabled => ResponseCode::ServFail,
                 true => ResponseCode::NoError,
                 false => ResponseCode::NXDomain,
             };
@@ -257,9 +257,9 @@ impl Site {
 }
 
 /// Message content of two lines, the first of which shows the requested form. The closure determines how the content ends.
-struct Text(Arc<dyn Fn() -> io::Result<Bytes> + Send + Sync>);
+struct TestContent(Arc<dyn Fn() -> io::Result<Bytes> + Send + Sync>);
 
-impl Content for Text {
+impl Content for TestContent {
     fn open(&self, form: Form) -> BoxStream<'static, io::Result<Bytes>> {
         let end = self.0.clone();
         let end = stream::once(async move { end() });
@@ -285,14 +285,14 @@ fn claimed_message(host: &str, locals: &[&str]) -> ClaimedMessage {
         host,
         is_utf8: false,
         bytes: 16,
-        content: Arc::new(Text(Arc::new(|| Ok(Bytes::new())))),
-        claim: watch::channel(Instant::now() + Duration::from_hours(1)).1,
+        content: Arc::new(TestContent(Arc::new(|| Ok(Bytes::new())))),
+        claim_expiry: watch::channel(Instant::now() + Duration::from_hours(1)).1,
     }
 }
 
 /// Sends the message, and returns the status, protection and reply text of each attempt.
 async fn send_results(client: &SmtpClient, message: ClaimedMessage) -> Vec<String> {
-    let told = |attempt: Attempt| {
+    let describe = |attempt: Attempt| {
         let class = match attempt.verdict {
             Verdict::Sent { .. } => 2,
             Verdict::Deferred => 4,
@@ -302,7 +302,7 @@ async fn send_results(client: &SmtpClient, message: ClaimedMessage) -> Vec<Strin
         let protection = attempt.remote.map_or("-", |remote| remote.protection.name());
         format!("{} {protection} {}", attempt.status, attempt.text)
     };
-    client.send(message).await.unwrap().into_iter().map(told).collect()
+    client.send(message).await.unwrap().into_iter().map(describe).collect()
 }
 
 async fn send_one(client: &SmtpClient) -> String {
@@ -320,14 +320,14 @@ async fn smarthost_login_uses_verified_tls_and_reuses_connections() {
             ..Server::with_certificate(&site.authority, "127.0.0.1")
         };
         let lines = format!("{LOGIN}\n{}", if is_implicit { "tls = 'implicit'" } else { "" });
-        let client = site.smtp_client(&server.table(&lines).await, vec![]).await;
+        let client = site.smtp_client(&server.start_as_smarthost(&lines).await, vec![]).await;
         let expected = [
             "2.0.0 verified 250 2.0.0 ok",
             "5.1.1 verified 550 5.1.1 unknown",
             "4.7.0 verified 530 5.7.0 log in first",
         ];
-        let all = (0..60).map(|_| send_results(&client, claimed_message("far.test", &["ann", "nobody", "private"])));
-        assert!(join_all(all).await.iter().all(|told| *told == expected));
+        let sends = (0..60).map(|_| send_results(&client, claimed_message("far.test", &["ann", "nobody", "private"])));
+        assert!(join_all(sends).await.iter().all(|told| *told == expected));
         assert_eq!(
             [
                 server.count_received("+ Subject"),
@@ -350,7 +350,7 @@ async fn untrusted_smarthost_gets_nothing_and_mail_is_deferred() {
         is_tls_broken: true,
         ..Server::with_certificate(&site.authority, "127.0.0.1")
     };
-    for (server, why) in [
+    for (server, expected_reason) in [
         (Server::default(), "does not offer STARTTLS"),
         (broken, "handshake fails"),
         (
@@ -359,10 +359,10 @@ async fn untrusted_smarthost_gets_nothing_and_mail_is_deferred() {
         ),
         (Server::with_certificate(&Authority::new(), "127.0.0.1"), "certificate"),
     ] {
-        let told = send_one(&site.smtp_client(&server.table(LOGIN).await, vec![]).await).await;
+        let result = send_one(&site.smtp_client(&server.start_as_smarthost(LOGIN).await, vec![]).await).await;
         assert!(
-            told.starts_with("4.7.5 clear the cluster file demands TLS") && told.contains(why),
-            "{told}"
+            result.starts_with("4.7.5 clear the cluster file demands TLS") && result.contains(expected_reason),
+            "{result}"
         );
         assert_eq!(
             ["", "AUTH", "+ ", "MAIL"].map(|start| server.count_received(start)),
@@ -376,10 +376,10 @@ async fn a_wrong_password_is_tried_once_and_only_delays() {
     let site = Site::new();
     site.write("password", "wrong");
     let server = Server::with_certificate(&site.authority, "127.0.0.1");
-    let client = site.smtp_client(&server.table(LOGIN).await, vec![]).await;
-    for told in join_all([(); 5].map(|()| send_one(&client))).await {
+    let client = site.smtp_client(&server.start_as_smarthost(LOGIN).await, vec![]).await;
+    for result in join_all([(); 5].map(|()| send_one(&client))).await {
         assert_eq!(
-            told,
+            result,
             "4.7.8 clear the server refuses the log-in: 535 5.7.8 wrong password"
         );
     }
@@ -393,8 +393,13 @@ async fn opportunistic_tls_accepts_any_certificate_and_falls_back() {
             is_tls_broken,
             ..Server::with_certificate(&Authority::new(), "other.test")
         };
-        let told = send_one(&Site::new().smtp_client(&server.table(OPTIONAL).await, vec![]).await).await;
-        assert!(told.starts_with(expected), "{told}");
+        let result = send_one(
+            &Site::new()
+                .smtp_client(&server.start_as_smarthost(OPTIONAL).await, vec![])
+                .await,
+        )
+        .await;
+        assert!(result.starts_with(expected), "{result}");
     }
 }
 
@@ -405,15 +410,17 @@ async fn next_server_gets_deferred_but_not_in_doubt_recipients() {
         greylists: true,
         ..Server::default()
     };
-    let tables = async |one: &Server| one.table(OPTIONAL).await + &second.table(OPTIONAL).await;
+    let tables = async |first_server: &Server| {
+        first_server.start_as_smarthost(OPTIONAL).await + &second.start_as_smarthost(OPTIONAL).await
+    };
     let site = Site::new();
     let client = site.smtp_client(&tables(&greylisting).await, vec![]).await;
     assert_eq!(send_one(&client).await, "2.0.0 clear 250 2.0.0 ok");
     let client = site.smtp_client(&tables(&first).await, vec![]).await;
-    let doubt = "4.4.2 clear the message may have arrived, but the server has closed the connection";
+    let in_doubt = "4.4.2 clear the message may have arrived, but the server has closed the connection";
     assert_eq!(
         send_results(&client, claimed_message("far.test", &["mute"])).await,
-        [doubt]
+        [in_doubt]
     );
     assert_eq!(
         [&greylisting, &first, &second].map(|server| server.count_received("RCPT")),
@@ -424,10 +431,12 @@ async fn next_server_gets_deferred_but_not_in_doubt_recipients() {
 #[tokio::test]
 async fn a_server_that_ends_a_used_connection_defers_nothing() {
     let server = Server {
-        takes_one_message: true,
+        accepts_one_message: true,
         ..Server::default()
     };
-    let client = Site::new().smtp_client(&server.table(OPTIONAL).await, vec![]).await;
+    let client = Site::new()
+        .smtp_client(&server.start_as_smarthost(OPTIONAL).await, vec![])
+        .await;
     for _ in 0..3 {
         assert!(send_one(&client).await.starts_with("2.0.0"));
     }
@@ -444,24 +453,26 @@ async fn a_server_that_ends_a_used_connection_defers_nothing() {
 #[tokio::test]
 async fn no_message_is_completed_after_its_claim_or_without_all_its_content() {
     let server = Server::default();
-    let client = Site::new().smtp_client(&server.table(OPTIONAL).await, vec![]).await;
+    let client = Site::new()
+        .smtp_client(&server.start_as_smarthost(OPTIONAL).await, vec![])
+        .await;
     let (end, claim) = watch::channel(Instant::now() + Duration::from_hours(1));
-    let content = Arc::new(Text(Arc::new(move || {
+    let content = Arc::new(TestContent(Arc::new(move || {
         end.send_replace(Instant::now());
         Ok(Bytes::new())
     })));
     assert!(
         client
             .send(ClaimedMessage {
-                claim,
+                claim_expiry: claim,
                 content,
                 ..claimed_message("far.test", &["ann"])
             })
             .await
             .is_err()
     );
-    let content = Arc::new(Text(Arc::new(|| Err(io::Error::other("no shelf")))));
-    let unread = send_results(
+    let content = Arc::new(TestContent(Arc::new(|| Err(io::Error::other("no shelf")))));
+    let read_failure = send_results(
         &client,
         ClaimedMessage {
             content,
@@ -469,7 +480,7 @@ async fn no_message_is_completed_after_its_claim_or_without_all_its_content() {
         },
     )
     .await;
-    assert_eq!(unread, ["4.3.0 - read the message: no shelf"]);
+    assert_eq!(read_failure, ["4.3.0 - read the message: no shelf"]);
     send_one(&client).await;
     assert_eq!([server.count_received("DATA"), server.count_received(".")], [3, 1]);
 }
@@ -516,8 +527,8 @@ async fn only_a_definite_dns_answer_fails_mail() {
         ("on-link.test", "4.4.4 - the MX host link.test has no usable address"),
         ("backup.test", "4.4.3 - look up the A records of broken.test"),
     ] {
-        let told = send_results(&client, claimed_message(host, &["ann"])).await.remove(0);
-        assert!(told.starts_with(expected), "{host}: {told}");
+        let result = send_results(&client, claimed_message(host, &["ann"])).await.remove(0);
+        assert!(result.starts_with(expected), "{host}: {result}");
     }
     assert!(
         client.send(claimed_message("other.test", &["ann"])).await.is_err(),
@@ -556,15 +567,20 @@ async fn where_tls_is_optional_a_server_that_closes_at_ehlo_gets_clear_text_or_h
             ..Server::with_certificate(&site.authority, "127.0.0.1")
         };
         let (lax, strict) = (server(), server());
-        let told = send_one(&site.smtp_client(&lax.table(OPTIONAL).await, vec![]).await).await;
-        assert_eq!(told, "2.0.0 clear 250 2.0.0 ok");
+        let result = send_one(&site.smtp_client(&lax.start_as_smarthost(OPTIONAL).await, vec![]).await).await;
+        assert_eq!(result, "2.0.0 clear 250 2.0.0 ok");
         assert_eq!(
             ["EHLO", "+ EHLO", "HELO"].map(|start| lax.count_received(start)),
             greetings
         );
 
-        let told = send_one(&site.smtp_client(&strict.table("root = 'ca.pem'").await, vec![]).await).await;
-        assert!(told.starts_with("4.4.2 "), "{told}");
+        let result = send_one(
+            &site
+                .smtp_client(&strict.start_as_smarthost("root = 'ca.pem'").await, vec![])
+                .await,
+        )
+        .await;
+        assert!(result.starts_with("4.4.2 "), "{result}");
         assert_eq!([strict.count_received(""), strict.count_received("MAIL")], [1, 0]);
     }
 }
@@ -575,7 +591,9 @@ async fn helo_connection_defers_on_a_missing_extension_and_is_not_reused() {
         closes_at_ehlo: Some(false),
         ..Server::default()
     };
-    let client = Site::new().smtp_client(&server.table(OPTIONAL).await, vec![]).await;
+    let client = Site::new()
+        .smtp_client(&server.start_as_smarthost(OPTIONAL).await, vec![])
+        .await;
     let utf8 = ClaimedMessage {
         is_utf8: true,
         ..claimed_message("far.test", &["jörg"])
@@ -591,7 +609,7 @@ async fn helo_connection_defers_on_a_missing_extension_and_is_not_reused() {
 #[tokio::test]
 async fn too_many_recipients_and_a_smarthost_that_takes_no_mail_only_defer() {
     let client = Site::new()
-        .smtp_client(&Server::default().table(OPTIONAL).await, vec![])
+        .smtp_client(&Server::default().start_as_smarthost(OPTIONAL).await, vec![])
         .await;
     assert_eq!(
         send_results(&client, claimed_message("far.test", &["many", "full", "ann"])).await[..2],
@@ -601,16 +619,18 @@ async fn too_many_recipients_and_a_smarthost_that_takes_no_mail_only_defer() {
         ]
     );
     let closed = Server {
-        takes_no_mail: true,
+        refuses_all_mail: true,
         ..Server::default()
     };
-    let client = Site::new().smtp_client(&closed.table(OPTIONAL).await, vec![]).await;
+    let client = Site::new()
+        .smtp_client(&closed.start_as_smarthost(OPTIONAL).await, vec![])
+        .await;
     assert_eq!(send_one(&client).await, "4.0.0 clear 521 far.test");
 }
 
 #[tokio::test]
 async fn message_form_depends_on_config_and_server_extensions() {
-    for (of_cluster, of_smarthost, has_eight_bit, form) in [
+    for (cluster_lines, smarthost_lines, has_eight_bit, form) in [
         ("", "", true, "Form: both false"),
         ("dkim = 'rsa'", "", false, "Form: rsa true"),
         ("dkim = 'rsa'", "dkim = 'none'", true, "Form: none false"),
@@ -619,7 +639,10 @@ async fn message_form_depends_on_config_and_server_extensions() {
             has_eight_bit,
             ..Server::default()
         };
-        let tables = format!("{of_cluster}\n{}{of_smarthost}", server.table(OPTIONAL).await);
+        let tables = format!(
+            "{cluster_lines}\n{}{smarthost_lines}",
+            server.start_as_smarthost(OPTIONAL).await
+        );
         send_one(&Site::new().smtp_client(&tables, vec![]).await).await;
         assert_eq!(server.count_received(form), 1, "{form}");
     }
@@ -646,13 +669,13 @@ async fn signed_records_and_cached_policies_set_the_tls_requirement() {
     ];
     records.extend(hosts.map(|host| (host, address("192.0.2.9"))));
     records.extend(domains.map(|domain| (domain, mx(10, "mx.plain.test"))));
-    let kept = |max_age_s, is_enforced| {
+    let cached_policy = |max_age_s, is_enforced| {
         let (hosts, now_ms) = (["*.plain.test"], node_base::clock::now_ms());
         serde_json::json!({ "id": "1", "fetched_ms": now_ms, "max_age_s": max_age_s, "is_enforced": is_enforced, "hosts": hosts })
     };
-    let (site, enforced) = (Site::new(), kept(3_600, true));
+    let (site, enforced) = (Site::new(), cached_policy(3_600, true));
     let file = serde_json::json!({
-        "sts.test": enforced, "sts.signed.test": enforced, "ended.test": kept(0, true), "testing.test": kept(3_600, false),
+        "sts.test": enforced, "sts.signed.test": enforced, "ended.test": cached_policy(0, true), "testing.test": cached_policy(3_600, false),
     });
     site.write("state/mta-sts.json", &file.to_string());
     let client = site.smtp_client("", records).await;
@@ -673,11 +696,11 @@ async fn signed_records_and_cached_policies_set_the_tls_requirement() {
         ("testing.test", "none.signed.test", "Ok(Opportunistic"),
     ] {
         let (routes, host) = (&client.0.routes, Domain::new(host).unwrap());
-        let route = routes.of(&Domain::new(domain).unwrap()).await.unwrap();
-        let demand = format!(
+        let route = routes.route_for(&Domain::new(domain).unwrap()).await.unwrap();
+        let requirement = format!(
             "{:?}",
             route.tls_requirement(&host, &routes.mx_host(&host).await.unwrap())
         );
-        assert!(demand.starts_with(expected), "{domain} at {host}: {demand}");
+        assert!(requirement.starts_with(expected), "{domain} at {host}: {requirement}");
     }
 }

@@ -18,7 +18,7 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
 use super::dane::{Dane, public_key};
-use super::limits::HANDSHAKE_WITHIN;
+use super::limits::HANDSHAKE_TIMEOUT;
 use crate::message::Protection;
 
 /// The TLS that a connection must have.
@@ -49,13 +49,13 @@ impl TlsRequirement {
 #[derive(Clone)]
 pub(super) struct Tls {
     /// Accepts any certificate.
-    lenient: Arc<ClientConfig>,
+    lenient_config: Arc<ClientConfig>,
     roots: Arc<RootCertStore>,
 }
 
 impl Tls {
     /// Trusts the CAs of this machine. Blocks.
-    pub(super) fn of_machine() -> Self {
+    pub(super) fn with_system_roots() -> Self {
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
         if roots.is_empty() {
@@ -73,13 +73,19 @@ impl Tls {
         let builder = builder.expect("rustls has its own default versions").dangerous();
         let lenient = builder.with_custom_certificate_verifier(Arc::new(verifier));
         let lenient = Arc::new(lenient.with_no_client_auth());
-        Self { lenient, roots }
+        Self {
+            lenient_config: lenient,
+            roots,
+        }
     }
 
     /// Returns a copy that trusts `roots` and no other CA.
-    pub(super) fn trusting(&self, roots: RootCertStore) -> Self {
-        let (lenient, roots) = (self.lenient.clone(), Arc::new(roots));
-        Self { lenient, roots }
+    pub(super) fn with_roots(&self, roots: RootCertStore) -> Self {
+        let (lenient, roots) = (self.lenient_config.clone(), Arc::new(roots));
+        Self {
+            lenient_config: lenient,
+            roots,
+        }
     }
 
     /// Negotiates TLS with the host `name`. The error is human-readable text.
@@ -96,7 +102,7 @@ impl Tls {
         let name =
             ServerName::try_from(name.to_owned()).map_err(|_| format!("no certificate can have the name {name}"))?;
         let handshake = TlsConnector::from(self.config(requirement)).connect(name, tcp);
-        match timeout(HANDSHAKE_WITHIN, handshake).await {
+        match timeout(HANDSHAKE_TIMEOUT, handshake).await {
             Ok(finished) => finished.map_err(|error| describe_error(&error)),
             Err(_) => Err("the TLS handshake timed out".to_owned()),
         }
@@ -104,9 +110,9 @@ impl Tls {
 
     fn config(&self, requirement: &TlsRequirement) -> Arc<ClientConfig> {
         if requirement.protection() == Protection::Encrypted {
-            return self.lenient.clone();
+            return self.lenient_config.clone();
         }
-        let mut config = ClientConfig::clone(&self.lenient);
+        let mut config = ClientConfig::clone(&self.lenient_config);
         config.resumption = Resumption::disabled();
         let verifier = Verifier {
             requirement: requirement.clone(),
@@ -149,7 +155,7 @@ impl Verifier {
 impl ServerCertVerifier for Verifier {
     fn verify_server_cert(
         &self,
-        own: &CertificateDer<'_>,
+        leaf: &CertificateDer<'_>,
         chain: &[CertificateDer<'_>],
         name: &ServerName<'_>,
         _ocsp: &[u8],
@@ -158,11 +164,11 @@ impl ServerCertVerifier for Verifier {
         match &self.requirement {
             TlsRequirement::Opportunistic | TlsRequirement::Encrypted => {}
             TlsRequirement::Verified => {
-                let own = ParsedCertificate::try_from(own)?;
-                verify_server_cert_signed_by_trust_anchor(&own, &self.roots, chain, now, self.algorithms.all)?;
-                verify_server_name(&own, name)?;
+                let leaf = ParsedCertificate::try_from(leaf)?;
+                verify_server_cert_signed_by_trust_anchor(&leaf, &self.roots, chain, now, self.algorithms.all)?;
+                verify_server_name(&leaf, name)?;
             }
-            TlsRequirement::Dane(dane) => dane.check(own, chain, now, &self.algorithms)?,
+            TlsRequirement::Dane(dane) => dane.check(leaf, chain, now, &self.algorithms)?,
         }
         Ok(ServerCertVerified::assertion())
     }
@@ -170,26 +176,26 @@ impl ServerCertVerifier for Verifier {
     fn verify_tls12_signature(
         &self,
         message: &[u8],
-        own: &CertificateDer<'_>,
+        leaf: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
         if self.is_lenient() {
             return Ok(HandshakeSignatureValid::assertion());
         }
-        verify_tls12_signature(message, own, signature, &self.algorithms)
+        verify_tls12_signature(message, leaf, signature, &self.algorithms)
     }
 
     fn verify_tls13_signature(
         &self,
         message: &[u8],
-        own: &CertificateDer<'_>,
+        leaf: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
         if self.is_lenient() {
             return Ok(HandshakeSignatureValid::assertion());
         }
         // Verify with the raw public key: DANE allows X.509 version 1 certificates, which rustls cannot parse.
-        let key = public_key(own).ok_or(CertificateError::BadEncoding)?;
+        let key = public_key(leaf).ok_or(CertificateError::BadEncoding)?;
         verify_tls13_signature_with_raw_key(message, &key.into(), signature, &self.algorithms)
     }
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 use tokio::sync::OnceCell;
 use tokio::time::Instant;
 
-use super::limits::{ROUTE_KEPT_MAX, ROUTE_KEPT_MIN, ROUTES_KEPT_MAX};
+use super::limits::{ROUTE_TTL_MAX, ROUTE_TTL_MIN, ROUTES_CACHED_MAX};
 
 /// A value and its expiry time.
 type Cell<V> = Arc<OnceCell<(V, Instant)>>;
@@ -27,31 +27,31 @@ impl<K: Clone + Eq + Hash, V: Clone> TtlCache<K, V> {
     {
         let cell = self.cell(key);
         // Boxed, so that the futures of thousands of waiting callers stay small.
-        let found = cell.get_or_init(|| {
+        let entry = cell.get_or_init(|| {
             Box::pin(async {
                 let (value, ttl) = look_up().await;
-                (value, Instant::now() + ttl.clamp(ROUTE_KEPT_MIN, ROUTE_KEPT_MAX))
+                (value, Instant::now() + ttl.clamp(ROUTE_TTL_MIN, ROUTE_TTL_MAX))
             })
         });
-        found.await.0.clone()
+        entry.await.0.clone()
     }
 
     /// Removes expired entries and cancelled lookups.
     pub(super) fn evict_expired(&self) {
         let now = Instant::now();
         self.cells().retain(|_, cell| match cell.get() {
-            Some((_, end)) => now < *end,
+            Some((_, expiry)) => now < *expiry,
             None => Arc::strong_count(cell) > 1,
         });
     }
 
     fn cell(&self, key: &K) -> Cell<V> {
         let mut cells = self.cells();
-        let is_valid = |cell: &&Cell<V>| cell.get().is_none_or(|(_, end)| Instant::now() < *end);
+        let is_valid = |cell: &&Cell<V>| cell.get().is_none_or(|(_, expiry)| Instant::now() < *expiry);
         if let Some(cell) = cells.get(key).filter(is_valid) {
             return cell.clone();
         }
-        if cells.len() >= ROUTES_KEPT_MAX {
+        if cells.len() >= ROUTES_CACHED_MAX {
             cells.clear();
         }
         cells.entry(key.clone()).insert_entry(Cell::default()).get().clone()

@@ -9,21 +9,23 @@ use delivery::log::{AttemptResult, LoggedOutcome, Query};
 use mail_model::{Notify, ReversePath};
 use mailstore::command::OutboundChange;
 use mailstore::front::Outgoing;
-use mailstore::limits::{CLAIM_MS, DELAY_TOLD_AFTER_MS, NOTICE_RETRY_MS, OUTBOUND_RETRY_MS_MIN, QUEUED_MS};
+use mailstore::limits::{
+    CLAIM_LEASE_MS, DELAY_NOTIFICATION_AGE_MS, DSN_RETRY_DELAY_MS, OUTBOUND_RETRY_MS_MIN, QUEUE_LIFETIME_MS,
+};
 use mailstore::record::DsnTarget;
 use mailstore::testing::{Fault, N1, N2, ONE, TWO, mailbox, message, outgoing};
 
 use self::world::{RECIPIENT_PERMITS, World, inbox};
-use super::limits::{CLAIM_USED_FOR, STALLED_AFTER_MS, TAKEN_OVER_AFTER_MS};
+use super::limits::{CLAIM_LOCAL_TTL, STALLED_TAKEOVER_DELAY_MS, TAKEOVER_DELAY_MS};
 use super::message::NotTried;
 
 fn mail() -> Outgoing {
     outgoing(&["x@a.org"])
 }
 
-fn mail_with(notices_to: DsnTarget) -> Outgoing {
+fn mail_with(dsn_target: DsnTarget) -> Outgoing {
     let mut mail = mail();
-    mail.envelope.dsn_target = notices_to;
+    mail.envelope.dsn_target = dsn_target;
     mail
 }
 
@@ -41,7 +43,7 @@ async fn a_message_leaves_at_once_in_three_entries_and_an_idle_node_proposes_not
     assert_eq!(world.queued().await, []);
     world.advance_clocks(100).await;
     assert_eq!(world.cluster.groups.counts(TWO).proposals, 3);
-    let found = world.delivery_log.search(Query::new("x@a.org", 9)).await.unwrap();
+    let records = world.delivery_log.search(Query::new("x@a.org", 9)).await.unwrap();
     let logged = LoggedOutcome::Attempted {
         result: AttemptResult::Sent,
         attempt: 1,
@@ -50,7 +52,7 @@ async fn a_message_leaves_at_once_in_three_entries_and_an_idle_node_proposes_not
         remote: Some("mx.a.org (192.0.2.1, encrypted)".to_owned()),
     };
     assert_eq!(
-        Vec::from_iter(found.records.into_iter().map(|record| record.outcome)),
+        Vec::from_iter(records.records.into_iter().map(|record| record.outcome)),
         [logged]
     );
 }
@@ -58,19 +60,19 @@ async fn a_message_leaves_at_once_in_three_entries_and_an_idle_node_proposes_not
 #[tokio::test(start_paused = true)]
 async fn a_deep_queue_takes_bounded_memory_and_few_entries() {
     let mut world = World::new().await;
-    let many = Vec::from_iter((0..1_000).map(|number| format!("x@{number}.org")));
+    let recipients = Vec::from_iter((0..1_000).map(|number| format!("x@{number}.org")));
     world
-        .send(outgoing(&Vec::from_iter(many.iter().map(String::as_str))))
+        .send(outgoing(&Vec::from_iter(recipients.iter().map(String::as_str))))
         .await;
     let _node = world.sender(N1);
     let mut sent = 0;
-    while sent < many.len() {
+    while sent < recipients.len() {
         let calls = world.calls().await;
         assert!((1..=RECIPIENT_PERMITS).contains(&calls.len()), "{}", calls.len());
         sent += calls.len();
         calls.into_iter().for_each(|call| call.reply("250 ok"));
     }
-    assert_eq!((sent, world.queued().await), (many.len(), Vec::new()));
+    assert_eq!((sent, world.queued().await), (recipients.len(), Vec::new()));
     assert!(world.cluster.groups.counts(TWO).proposals < 40);
 }
 
@@ -93,7 +95,7 @@ async fn retries_stay_with_their_node_until_it_is_gone() {
     }
     drop(first);
     world
-        .advance_clocks((2 * OUTBOUND_RETRY_MS_MIN + TAKEN_OVER_AFTER_MS) / 1_000)
+        .advance_clocks((2 * OUTBOUND_RETRY_MS_MIN + TAKEOVER_DELAY_MS) / 1_000)
         .await;
     assert!(world.calls().await.is_empty(), "it seems well");
     world.well.lock().unwrap().remove(&N1);
@@ -104,13 +106,13 @@ async fn retries_stay_with_their_node_until_it_is_gone() {
 #[tokio::test(start_paused = true)]
 async fn mail_moves_to_a_sender_node_or_the_queue_shows_that_none_exists() {
     let mut world = World::new().await;
-    let _front = world.node(N1, false);
+    let _non_sender = world.node(N1, false);
     world.send(mail()).await;
     let row = world.queued().await.remove(0).row;
     assert_eq!((row.node, row.attempts), (None, 0));
-    world.advance_clocks(STALLED_AFTER_MS / 1_000 + 2).await;
-    let last = world.queued().await.remove(0).row.recipients.remove(0).last_outcome;
-    assert!(last.unwrap().text.starts_with("no node can send"));
+    world.advance_clocks(STALLED_TAKEOVER_DELAY_MS / 1_000 + 2).await;
+    let last_outcome = world.queued().await.remove(0).row.recipients.remove(0).last_outcome;
+    assert!(last_outcome.unwrap().text.starts_with("no node can send"));
     let _sender = world.sender(N2);
     world.advance_clocks(OUTBOUND_RETRY_MS_MIN / 1_000 + 2).await;
     world.call().await.reply("451 greylisted");
@@ -126,7 +128,7 @@ async fn claim_is_renewed_while_its_holder_lives_and_taken_over_after_a_kill() {
     world.advance_clocks(600).await;
     assert!(slow.may_finish() && world.calls().await.is_empty());
     drop(first);
-    world.advance_clocks(CLAIM_MS / 1_000 + 1).await;
+    world.advance_clocks(CLAIM_LEASE_MS / 1_000 + 1).await;
     assert_eq!(world.call().await.node, N2);
 }
 
@@ -141,7 +143,7 @@ async fn claim_expiry_counts_from_the_request_and_stops_an_isolated_holder() {
     world.cluster.groups.set(TWO, Fault::NoLeader);
     world.cluster.groups.release_one();
     let call = world.call().await;
-    world.advance_clocks(CLAIM_USED_FOR.as_secs() - 8).await;
+    world.advance_clocks(CLAIM_LOCAL_TTL.as_secs() - 8).await;
     assert!(call.may_finish());
     world.advance_clocks(1).await;
     assert!(!call.may_finish());
@@ -160,14 +162,14 @@ async fn what_was_sent_during_an_outage_of_its_group_is_not_sent_again() {
         call.reply("250 ok");
         world.advance_clocks(100).await;
         assert!(world.calls().await.is_empty());
-        world.cluster.groups.heal();
+        world.cluster.groups.clear_faults();
         world.advance_clocks(10).await;
         assert!(world.calls().await.is_empty() && world.queued().await.is_empty());
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_node_gives_its_claims_back_when_it_stops_or_starts_again() {
+async fn node_releases_its_claims_when_it_stops_or_restarts() {
     let mut world = World::new().await;
     let killed = world.sender(N1);
     world.send(outgoing(&["x@a.org", "x@b.org"])).await;
@@ -179,8 +181,8 @@ async fn a_node_gives_its_claims_back_when_it_stops_or_starts_again() {
     assert!(world.calls().await.is_empty() && !calls[1].may_finish());
     calls.remove(0).reply("250 just in time");
     (&mut node.task).await.unwrap();
-    let [left] = world.queued().await.try_into().unwrap();
-    assert_eq!((left.row.claim, left.row.attempts), (None, 0));
+    let [remaining] = world.queued().await.try_into().unwrap();
+    assert_eq!((remaining.row.claim, remaining.row.attempts), (None, 0));
 }
 
 #[tokio::test(start_paused = true)]
@@ -190,7 +192,7 @@ async fn administrator_action_stops_the_claim_holder_and_sends_a_bounce() {
     world.send(mail()).await;
     let (call, queue) = (world.call().await, world.cluster.mailstore().outbound(TWO));
     queue
-        .change(OutboundChange::Bounce, &[world.queued().await[0].name])
+        .change(OutboundChange::Bounce, &[world.queued().await[0].id])
         .await
         .unwrap();
     world.advance_clocks(26).await;
@@ -200,11 +202,11 @@ async fn administrator_action_stops_the_claim_holder_and_sends_a_bounce() {
             retry_after: Duration::ZERO,
         }))
         .unwrap();
-    world.advance_clocks(NOTICE_RETRY_MS / 1_000 + 2).await;
-    let [notice] = inbox(&world.ann).await.try_into().unwrap();
+    world.advance_clocks(DSN_RETRY_DELAY_MS / 1_000 + 2).await;
+    let [dsn] = inbox(&world.ann).await.try_into().unwrap();
     assert!(
-        notice.contains("Status: 5.0.0") && notice.contains("an administrator"),
-        "{notice}"
+        dsn.contains("Status: 5.0.0") && dsn.contains("an administrator"),
+        "{dsn}"
     );
 }
 
@@ -216,14 +218,14 @@ async fn d17_row_is_removed_only_after_its_dsn_is_stored_once() {
     world
         .cluster
         .groups
-        .plan(ONE, [Fault::NotDone, Fault::LostAnswer].map(Some));
+        .queue_faults(ONE, [Fault::NotDone, Fault::LostAnswer].map(Some));
     world.call().await.reply("550 5.1.1 no such user");
     for placed in [0, 1] {
         assert_eq!((world.queued().await.len(), inbox(&world.ann).await.len()), (1, placed));
-        world.advance_clocks(NOTICE_RETRY_MS / 1_000 + 2).await;
+        world.advance_clocks(DSN_RETRY_DELAY_MS / 1_000 + 2).await;
     }
     assert_eq!(world.queued().await, []);
-    let [notice] = inbox(&world.ann).await.try_into().unwrap();
+    let [dsn] = inbox(&world.ann).await.try_into().unwrap();
     for part in [
         "Return-Path: <>",
         "Action: failed",
@@ -231,7 +233,7 @@ async fn d17_row_is_removed_only_after_its_dsn_is_stored_once() {
         "mx.a.org",
         "Subject: number 1",
     ] {
-        assert!(notice.contains(part), "{part} in {notice}");
+        assert!(dsn.contains(part), "{part} in {dsn}");
     }
 }
 
@@ -239,22 +241,27 @@ async fn d17_row_is_removed_only_after_its_dsn_is_stored_once() {
 async fn sender_gets_dsns_for_relay_delay_and_expiry() {
     let mut world = World::new().await;
     let _node = world.sender(N1);
-    let mut asked = mail();
-    asked.recipients[0].dsn.notify = Some(Notify {
+    let mut mail_with_dsns = mail();
+    mail_with_dsns.recipients[0].dsn.notify = Some(Notify {
         success: true,
         ..Notify::default()
     });
-    world.send(asked).await;
+    world.send(mail_with_dsns).await;
     world.call().await.reply("250 ok");
     world.send(mail()).await;
-    for wait_ms in [DELAY_TOLD_AFTER_MS, DELAY_TOLD_AFTER_MS, QUEUED_MS, QUEUED_MS] {
+    for wait_ms in [
+        DELAY_NOTIFICATION_AGE_MS,
+        DELAY_NOTIFICATION_AGE_MS,
+        QUEUE_LIFETIME_MS,
+        QUEUE_LIFETIME_MS,
+    ] {
         world.call().await.reply("451 busy");
         world.queued().await;
         world.skip(Duration::from_millis(wait_ms)).await;
     }
     assert_eq!(world.queued().await, []);
-    let notices = inbox(&world.ann).await;
-    let actions = notices
+    let dsns = inbox(&world.ann).await;
+    let actions = dsns
         .iter()
         .flat_map(|text| text.lines().filter_map(|line| line.strip_prefix("Action: ")));
     assert_eq!(Vec::from_iter(actions), ["relayed", "delayed", "failed"]);
@@ -279,12 +286,12 @@ async fn no_outbound_dsn_for_an_unauthenticated_sender_or_for_a_dsn() {
     world.send(mail_with(DsnTarget::Trusted(carl.clone()))).await;
     world.call().await.reply("550 no");
     world.queued().await;
-    let notice = world.call().await;
+    let dsn = world.call().await;
     assert_eq!(
-        (&notice.message.sender, &notice.message.recipients[0].0),
+        (&dsn.message.sender, &dsn.message.recipients[0].0),
         (&ReversePath::Null, &carl)
     );
-    notice.reply("550 no");
+    dsn.reply("550 no");
     assert_eq!(world.queued().await, []);
     assert_eq!(inbox(&world.postmaster).await.len(), 1);
 }

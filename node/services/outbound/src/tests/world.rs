@@ -26,7 +26,7 @@ use tokio_util::task::TaskTracker;
 use crate::context::OutboundContext;
 use crate::dispatcher::Dispatcher;
 use crate::env::OutboundEnv;
-use crate::limits::{GATHER_FOR, SLEEP_MAX};
+use crate::limits::{BATCH_WINDOW, SLEEP_MAX};
 use crate::message::{Attempt, ClaimedMessage, Form, NotTried, Protection, Remote, Verdict};
 use crate::sender_view::SenderView;
 
@@ -75,11 +75,11 @@ impl Call {
     }
 
     pub(super) fn may_finish(&self) -> bool {
-        tokio::time::Instant::now() < *self.message.claim.borrow()
+        tokio::time::Instant::now() < *self.message.claim_expiry.borrow()
     }
 }
 
-struct Scripted {
+struct ScriptedEnv {
     own: NodeId,
     is_sender: bool,
     well: Arc<Mutex<BTreeSet<NodeId>>>,
@@ -87,12 +87,19 @@ struct Scripted {
     calls: mpsc::UnboundedSender<Call>,
 }
 
-impl OutboundEnv for Scripted {
+impl OutboundEnv for ScriptedEnv {
     async fn send(&self, message: ClaimedMessage) -> Result<Vec<Attempt>, NotTried> {
-        let (node, (answer, answered)) = (self.own, oneshot::channel());
-        self.calls.send(Call { node, message, answer }).ok().unwrap();
-        match answered.await {
-            Ok(answer) => answer,
+        let (node, (result_tx, result_rx)) = (self.own, oneshot::channel());
+        self.calls
+            .send(Call {
+                node,
+                message,
+                answer: result_tx,
+            })
+            .ok()
+            .unwrap();
+        match result_rx.await {
+            Ok(result_tx) => result_tx,
             Err(_) => std::future::pending().await,
         }
     }
@@ -104,8 +111,8 @@ impl OutboundEnv for Scripted {
     async fn sender_view(&self) -> Option<SenderView> {
         Some(SenderView {
             node: self.own,
-            healthy: self.well.lock().unwrap().clone(),
-            reaches_all: self.is_sender,
+            healthy_nodes: self.well.lock().unwrap().clone(),
+            can_reach_all_hosts: self.is_sender,
         })
     }
 
@@ -144,7 +151,7 @@ impl World {
     /// The accounts are in group `ONE`.
     pub(super) async fn new() -> Self {
         let (cluster, directory) = (Cluster::new(&[ONE, TWO]), Directory::new(empty_group()));
-        let level = mark(Level::MAIL_OUT.0);
+        let level = mark(Level::OUTBOUND_MAIL.0);
         directory
             .change(BootstrapCluster {
                 level,
@@ -188,11 +195,11 @@ impl World {
         }
     }
 
-    pub(super) fn sender(&self, own: NodeId) -> Node {
-        self.node(own, true)
+    pub(super) fn sender(&self, node_id: NodeId) -> Node {
+        self.node(node_id, true)
     }
 
-    pub(super) fn node(&self, own: NodeId, is_sender: bool) -> Node {
+    pub(super) fn node(&self, node_id: NodeId, is_sender: bool) -> Node {
         let (stop, stopping) = watch::channel(false);
         let config = OutboundConfig {
             relay_from: Networks::default(),
@@ -203,8 +210,8 @@ impl World {
             dkim: DkimConfig::default(),
         };
         let context = OutboundContext {
-            env: Scripted {
-                own,
+            env: ScriptedEnv {
+                own: node_id,
                 is_sender,
                 well: self.well.clone(),
                 cluster: self.cluster.clone(),
@@ -214,7 +221,7 @@ impl World {
                 dkim: dkim::Dkim::default(),
                 store: self.cluster.other_node(),
                 directory: self.directory.clone(),
-                relay_policy: RelayPolicy::new(Some(config), Networks::default(), own, is_sender),
+                relay_policy: RelayPolicy::new(Some(config), Networks::default(), node_id, is_sender),
             },
             delivery_log: self.delivery_log.clone(),
             settings: settings(),
@@ -234,13 +241,13 @@ impl World {
     pub(super) async fn send(&mut self, outgoing: Outgoing) {
         self.sent += 1;
         self.cluster
-            .send_out(&message(self.sent), Outgoing { group: TWO, ..outgoing })
+            .submit_outgoing(&message(self.sent), Outgoing { group: TWO, ..outgoing })
             .await;
     }
 
     /// Returns the calls that have been made so far, or that are made within a few milliseconds.
     pub(super) async fn calls(&mut self) -> Vec<Call> {
-        sleep(3 * GATHER_FOR).await;
+        sleep(3 * BATCH_WINDOW).await;
         std::iter::from_fn(|| self.calls.1.try_recv().ok()).collect()
     }
 
@@ -253,26 +260,26 @@ impl World {
     /// Advances the timestamps of the replicated log and the clocks of the nodes together.
     pub(super) async fn advance_clocks(&self, seconds: u64) {
         for _ in 0..seconds {
-            self.pass_log_time(Duration::from_secs(1));
+            self.advance_log_time(Duration::from_secs(1));
             sleep(Duration::from_secs(1)).await;
         }
     }
 
     /// Jumps ahead by a long period during which the nodes do no work.
     pub(super) async fn skip(&self, time: Duration) {
-        sleep(3 * GATHER_FOR).await;
-        self.pass_log_time(time);
+        sleep(3 * BATCH_WINDOW).await;
+        self.advance_log_time(time);
         sleep(SLEEP_MAX).await;
     }
 
-    fn pass_log_time(&self, time: Duration) {
+    fn advance_log_time(&self, time: Duration) {
         self.cluster.advance_time(ONE, time);
         self.cluster.advance_time(TWO, time);
     }
 
     /// Returns the queue entries after the nodes have settled all their finished attempts.
     pub(super) async fn queued(&self) -> Vec<OutboundEntry> {
-        sleep(10 * GATHER_FOR).await;
+        sleep(10 * BATCH_WINDOW).await;
         self.cluster.check(TWO, &[]);
         self.cluster.mailstore().outbound(TWO).page(None).await.unwrap()
     }

@@ -18,7 +18,7 @@ use super::serve;
 use crate::Pop3Context;
 
 const LOCAL: Peer = Peer::Ip(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST));
-const ELSEWHERE: Peer = Peer::Ip(std::net::IpAddr::V4(std::net::Ipv4Addr::new(192, 0, 2, 7)));
+const REMOTE: Peer = Peer::Ip(std::net::IpAddr::V4(std::net::Ipv4Addr::new(192, 0, 2, 7)));
 
 fn connect(services: &TestServices) -> Client {
     let (client, connection) = pair(LOCAL, None);
@@ -139,8 +139,8 @@ async fn a_whole_session() {
     client.run(script).await;
     assert_eq!(remaining_messages(&node).await, 1);
     // The ids are unchanged, and the lock was released before the final reply.
-    let mut again = logged_in(&node.services, 1, 29).await;
-    again.run("C: QUIT\nS: +OK goodbye\nS!").await;
+    let mut second_client = logged_in(&node.services, 1, 29).await;
+    second_client.run("C: QUIT\nS: +OK goodbye\nS!").await;
 }
 
 #[tokio::test]
@@ -160,12 +160,12 @@ async fn list_size_matches_the_bytes_of_retr() {
         .copied()
         .chain((0..300_000).map(|at| b"0123456789abcd\r\n"[at % 16]));
     let large: Vec<u8> = large.collect();
-    let odd: &[u8] = b"Subject: odd\n\nbare lf\n.\rbare cr\r\r\nno end";
-    let node = node_with(&[odd, &large]).await;
+    let malformed: &[u8] = b"Subject: odd\n\nbare lf\n.\rbare cr\r\r\nno end";
+    let node = node_with(&[malformed, &large]).await;
     let account = account(&node.services).await;
-    let octets = account.open_maildrop().await.expect("opens");
-    let sizes: Vec<usize> = octets.items().iter().map(|item| item.size as usize).collect();
-    octets.release().await.expect("releases");
+    let maildrop = account.open_maildrop().await.expect("opens");
+    let sizes: Vec<usize> = maildrop.items().iter().map(|item| item.size as usize).collect();
+    maildrop.release().await.expect("releases");
     let mut client = logged_in(&node.services, 2, sizes.iter().sum()).await;
     for (number, size) in (1..).zip(sizes) {
         assert_eq!(
@@ -230,8 +230,8 @@ async fn a_session_keeps_its_lock_for_longer_than_the_lease() {
     let mut first = logged_in(&node.services, 0, 0).await;
     let account = account(&node.services).await;
     let lease = Duration::from_millis(MAILDROP_LEASE_MS);
-    let begun = Instant::now();
-    while begun.elapsed() < lease + Duration::from_secs(1) {
+    let start = Instant::now();
+    while start.elapsed() < lease + Duration::from_secs(1) {
         let refused = account.open_maildrop().await.err().and_then(|error| error.rejection());
         assert_eq!(refused, Some(Rejection::MaildropInUse));
         tokio::time::sleep(Duration::from_millis(200)).await;
@@ -276,16 +276,16 @@ async fn message_expunged_elsewhere_can_still_be_read_and_deleted() {
     let mut client = logged_in(&node.services, 2, 16).await;
     let account = account(&node.services).await;
     let inbox = inbox_of(&account).await;
-    let one = [Uid::MIN];
+    let uids = [Uid::MIN];
     let deleted = FlagSet {
         system: SystemFlags::DELETED,
         ..FlagSet::default()
     };
     account
-        .store_flags(inbox, &one, StoreMode::Add, &deleted)
+        .store_flags(inbox, &uids, StoreMode::Add, &deleted)
         .await
         .expect("stores");
-    account.expunge(inbox, &one).await.expect("expunges");
+    account.expunge(inbox, &uids).await.expect("expunges");
     let script = "C: RETR 1
         S: +OK 8 octets
         S: a: b
@@ -319,7 +319,7 @@ async fn wrong_password_is_refused_and_three_close_the_connection() {
 async fn i32_cleartext_password_from_a_remote_client_is_refused() {
     let node = node_with(&[b"a: b\r\n\r\n"]).await;
     let tls = TestTls::new();
-    let (mut client, connection) = pair(ELSEWHERE, Some(&tls));
+    let (mut client, connection) = pair(REMOTE, Some(&tls));
     tokio::spawn(serve(connection, context(&node.services)));
     let script = "S: +OK …
         C: CAPA
@@ -350,7 +350,7 @@ async fn i32_cleartext_password_from_a_remote_client_is_refused() {
          S: +OK 1 messages (8 octets)"
     );
     client.run(&script).await;
-    let (mut client, connection) = pair(ELSEWHERE, None);
+    let (mut client, connection) = pair(REMOTE, None);
     tokio::spawn(serve(connection, context(&node.services)));
     client
         .run("S: +OK …\nC: USER user1\nS: -ERR passwords are not taken on this connection")

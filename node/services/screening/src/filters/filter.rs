@@ -18,7 +18,7 @@ use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::{FilterResponse, clamd, rspamd, spamd};
-use crate::limits::FILTERED_AT_ONCE;
+use crate::limits::FILTER_CONCURRENCY;
 use crate::{Content, Envelope};
 
 /// A configured filter with the state of its hosts.
@@ -54,48 +54,48 @@ impl Filter {
         };
         Self {
             hosts: config.hosts.iter().map(host).collect(),
-            permits: Semaphore::new(FILTERED_AT_ONCE),
+            permits: Semaphore::new(FILTER_CONCURRENCY),
             config,
         }
     }
 
-    pub(super) fn is_for(&self, address: &Address) -> bool {
+    pub(super) fn applies_to(&self, address: &Address) -> bool {
         self.config.domains.is_empty() || self.config.domains.contains(address.domain())
     }
 
     /// Returns the first verdict from any host. The next host is tried when a host fails or has used its share of the timeout;
     /// the slow host may still respond.
-    pub(super) async fn ask(&self, envelope: &Envelope, content: &Content) -> Option<FilterResponse> {
-        let end = Instant::now() + self.config.timeout;
-        let _permit = timeout_at(end, self.permits.acquire()).await.ok()?;
+    pub(super) async fn query(&self, envelope: &Envelope, content: &Content) -> Option<FilterResponse> {
+        let deadline = Instant::now() + self.config.timeout;
+        let _permit = timeout_at(deadline, self.permits.acquire()).await.ok()?;
         let (healthy, failing): (Vec<_>, Vec<_>) = self.hosts.iter().partition(|host| host.last_error().is_none());
-        let order = [healthy, failing].concat();
-        let share = self.config.timeout / u32::try_from(order.len()).unwrap_or(u32::MAX);
-        let scan = |at: usize| {
-            let host = order[at];
-            async move { (at, self.scan(&host.address, envelope, content).await) }
+        let ordered_hosts = [healthy, failing].concat();
+        let time_per_host = self.config.timeout / u32::try_from(ordered_hosts.len()).unwrap_or(u32::MAX);
+        let scan = |index: usize| {
+            let host = ordered_hosts[index];
+            async move { (index, self.scan(&host.address, envelope, content).await) }
         };
-        let (mut scans, mut silent, mut unasked) = (FuturesUnordered::new(), Vec::new(), 0..order.len());
+        let (mut scans, mut unanswered, mut untried) = (FuturesUnordered::new(), Vec::new(), 0..ordered_hosts.len());
         let mut verdict = None;
-        while verdict.is_none() && Instant::now() < end {
-            if let Some(at) = unasked.next() {
-                scans.push(scan(at));
-                silent.push(at);
+        while verdict.is_none() && Instant::now() < deadline {
+            if let Some(index) = untried.next() {
+                scans.push(scan(index));
+                unanswered.push(index);
             }
-            match timeout_at(end.min(Instant::now() + share), scans.next()).await {
-                Ok(Some((at, answer))) => {
-                    order[at].record_result(&answer);
+            match timeout_at(deadline.min(Instant::now() + time_per_host), scans.next()).await {
+                Ok(Some((index, answer))) => {
+                    ordered_hosts[index].record_result(&answer);
                     // Do not count as timed out a host that was queried later than the host with the verdict, because it has had
                     // less time.
-                    silent.retain(|other| *other < at || *other > at && answer.is_err());
+                    unanswered.retain(|other| *other < index || *other > index && answer.is_err());
                     verdict = answer.ok();
                 }
                 Ok(None) => break,
                 Err(_) => {}
             }
         }
-        for at in silent {
-            order[at].record_result::<()>(&Err(anyhow!(TIMED_OUT)));
+        for index in unanswered {
+            ordered_hosts[index].record_result::<()>(&Err(anyhow!(TIMEOUT_TEXT)));
         }
         verdict
     }
@@ -141,12 +141,12 @@ impl Filter {
     }
 }
 
-const TIMED_OUT: &str = "no answer in time";
+const TIMEOUT_TEXT: &str = "no answer in time";
 
 /// Returns the response of a host, or an error if it takes longer than `limit`.
 pub(super) async fn with_timeout<T>(
-    time: Duration,
+    limit: Duration,
     answer: impl Future<Output = anyhow::Result<T>>,
 ) -> anyhow::Result<T> {
-    timeout(time, answer).await.map_err(|_| anyhow!(TIMED_OUT))?
+    timeout(limit, answer).await.map_err(|_| anyhow!(TIMEOUT_TEXT))?
 }

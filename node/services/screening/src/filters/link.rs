@@ -10,7 +10,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpStream, UnixStream};
 use tokio_util::either::Either;
 
-use crate::limits::{FILTER_ANSWER_BYTES_MAX, FILTER_QUOTED_MAX};
+use crate::limits::{FILTER_QUOTE_CHARS_MAX, FILTER_RESPONSE_BYTES_MAX};
 
 pub(super) async fn connect(host: &FilterHost) -> anyhow::Result<Either<TcpStream, UnixStream>> {
     Ok(match host {
@@ -24,7 +24,7 @@ pub(super) async fn connect(host: &FilterHost) -> anyhow::Result<Either<TcpStrea
 }
 
 /// Returns a stream that yields `bytes` as one chunk of a request.
-pub(super) fn piece(bytes: impl Into<Bytes>) -> impl Stream<Item = io::Result<Bytes>> + Unpin {
+pub(super) fn single_chunk(bytes: impl Into<Bytes>) -> impl Stream<Item = io::Result<Bytes>> + Unpin {
     stream::iter([Ok(bytes.into())])
 }
 
@@ -33,15 +33,18 @@ pub(super) async fn exchange(
     host: &FilterHost,
     mut request: impl Stream<Item = io::Result<Bytes>> + Unpin,
 ) -> anyhow::Result<String> {
-    let mut link = connect(host).await?;
+    let mut connection = connect(host).await?;
     while let Some(bytes) = request.next().await {
         // A host that rejects the request sends the reason and closes the connection early.
-        if link.write_all(&bytes.context("read the message")?).await.is_err() {
+        if connection.write_all(&bytes.context("read the message")?).await.is_err() {
             break;
         }
     }
     let mut answer = Vec::new();
-    let read = link.take(FILTER_ANSWER_BYTES_MAX as u64).read_to_end(&mut answer).await;
+    let read = connection
+        .take(FILTER_RESPONSE_BYTES_MAX as u64)
+        .read_to_end(&mut answer)
+        .await;
     if answer.is_empty() {
         read.context("read its answer")?;
     }
@@ -51,6 +54,6 @@ pub(super) async fn exchange(
 
 /// Builds the error for a response that violates the protocol.
 pub(super) fn protocol_error(answer: &str) -> anyhow::Error {
-    let beginning: String = answer.trim().chars().take(FILTER_QUOTED_MAX).collect();
-    anyhow!("it answers {beginning:?}")
+    let excerpt: String = answer.trim().chars().take(FILTER_QUOTE_CHARS_MAX).collect();
+    anyhow!("it answers {excerpt:?}")
 }

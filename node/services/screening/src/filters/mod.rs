@@ -31,7 +31,7 @@ use super::{Action, Content, Envelope, Finding, Ground, Scope, field};
 
 /// The verdict of a filter on a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Opinion {
+struct FilterVerdict {
     action: Action,
     ground: Ground,
     /// The score and the matching rules, or the name of the virus.
@@ -41,7 +41,7 @@ struct Opinion {
 /// The response of a filter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum FilterResponse {
-    Opinion(Opinion),
+    Verdict(FilterVerdict),
     /// The message exceeds the filter's size limit.
     TooLarge,
 }
@@ -57,8 +57,8 @@ impl Filters {
 
     /// Queries all filters that apply to any recipient, concurrently.
     pub(super) async fn judge(&self, envelope: &Envelope, content: &Content) -> Vec<Finding> {
-        let asked = self.0.iter().map(|filter| judge(filter, envelope, content));
-        join_all(asked).await.into_iter().flatten().collect()
+        let queries = self.0.iter().map(|filter| judge(filter, envelope, content));
+        join_all(queries).await.into_iter().flatten().collect()
     }
 
     /// Whether any filter has `learn_hosts`.
@@ -72,11 +72,12 @@ impl Filters {
     /// # Errors
     /// Names the hosts that have not learned the message, and the reasons. All other hosts have learned it.
     pub async fn learn(&self, content: &Content, is_spam: bool, address: &Address) -> Result<(), String> {
-        let takes = |filter: &&Filter| filter.is_for(address) && content.size() <= filter.config.message_bytes_max;
+        let is_applicable =
+            |filter: &&Filter| filter.applies_to(address) && content.size() <= filter.config.message_bytes_max;
         let requests = self
             .0
             .iter()
-            .filter(takes)
+            .filter(is_applicable)
             .map(|filter| filter.learn(content, is_spam, address));
         let errors = join_all(requests).await.concat();
         match errors.is_empty() {
@@ -92,7 +93,7 @@ impl Filters {
                 node: node.to_owned(),
                 filter: filter.config.name.to_string(),
                 is_scanner: filter.config.kind == FilterKind::Clamd,
-                defers: filter.config.when_absent == WhenAbsent::Defer,
+                defers: filter.config.on_unavailable == WhenAbsent::Defer,
                 host: host.address.to_string(),
                 trouble: host.last_error(),
             })
@@ -105,24 +106,24 @@ impl Filters {
 async fn judge(filter: &Filter, envelope: &Envelope, content: &Content) -> Option<Finding> {
     let config = &filter.config;
     let indexes = envelope.recipients.iter().enumerate();
-    let indexes = indexes.filter_map(|(at, recipient)| filter.is_for(&recipient.address).then_some(at));
+    let indexes = indexes.filter_map(|(index, recipient)| filter.applies_to(&recipient.address).then_some(index));
     let indexes: BTreeSet<usize> = indexes.collect();
     if indexes.is_empty() {
         return None;
     }
     let response = match content.size() > config.message_bytes_max {
         true => Some(FilterResponse::TooLarge),
-        false => filter.ask(envelope, content).await,
+        false => filter.query(envelope, content).await,
     };
     let (
         result,
-        Opinion {
+        FilterVerdict {
             action,
             ground,
             details,
         },
-    ) = by_policy(config, response);
-    if !envelope.is_trial {
+    ) = apply_policy(config, response);
+    if !envelope.is_dry_run {
         let name = config.name.to_string();
         metrics::counter!("holdfast_filtered_total", "filter" => name, "result" => result).increment(1);
     }
@@ -137,8 +138,8 @@ async fn judge(filter: &Filter, envelope: &Envelope, content: &Content) -> Optio
 }
 
 /// Returns a label for the filter's result, and the action that the cluster file maps that result to.
-fn by_policy(config: &FilterConfig, response: Option<FilterResponse>) -> (&'static str, Opinion) {
-    let without = |action, details: &str| Opinion {
+fn apply_policy(config: &FilterConfig, response: Option<FilterResponse>) -> (&'static str, FilterVerdict) {
+    let unchecked = |action, details: &str| FilterVerdict {
         action,
         ground: match config.kind {
             FilterKind::Clamd => Ground::Virus,
@@ -146,21 +147,21 @@ fn by_policy(config: &FilterConfig, response: Option<FilterResponse>) -> (&'stat
         },
         details: details.to_owned(),
     };
-    let opinion = match (response, config.when_absent) {
-        (Some(FilterResponse::Opinion(opinion)), _) => opinion,
+    let opinion = match (response, config.on_unavailable) {
+        (Some(FilterResponse::Verdict(opinion)), _) => opinion,
         (Some(FilterResponse::TooLarge), _) => {
-            return ("too-large", without(Action::Pass, "not checked, it is too large"));
+            return ("too-large", unchecked(Action::Pass, "not checked, it is too large"));
         }
-        (None, WhenAbsent::Deliver) => return ("absent", without(Action::Pass, ABSENT)),
-        (None, WhenAbsent::Defer) => return ("absent", without(Action::Defer, ABSENT)),
+        (None, WhenAbsent::Deliver) => return ("absent", unchecked(Action::Pass, ABSENT_TEXT)),
+        (None, WhenAbsent::Defer) => return ("absent", unchecked(Action::Defer, ABSENT_TEXT)),
     };
-    let action = match (config.at_most, opinion.action) {
+    let action = match (config.max_action, opinion.action) {
         (AtMost::Mark, _) => Action::Pass,
         (AtMost::Junk, Action::Refuse) => Action::Junk,
         (AtMost::Junk | AtMost::Refuse, action) => action,
     };
-    (opinion.action.name(), Opinion { action, ..opinion })
+    (opinion.action.name(), FilterVerdict { action, ..opinion })
 }
 
 /// The text for a message without a verdict. Recipients can read it, so it names no host. `holdfast status` shows the cause.
-const ABSENT: &str = "not checked, the filter gave no verdict";
+const ABSENT_TEXT: &str = "not checked, the filter gave no verdict";

@@ -19,8 +19,8 @@ use serde::Deserialize;
 use tokio::task::spawn_blocking;
 
 use super::link::{connect, protocol_error};
-use super::{FilterResponse, Opinion};
-use crate::limits::{FILTER_ANSWER_BYTES_MAX, FILTER_RECIPIENTS_MAX};
+use super::{FilterResponse, FilterVerdict};
+use crate::limits::{FILTER_RECIPIENTS_MAX, FILTER_RESPONSE_BYTES_MAX};
 use crate::{Action, Content, Envelope, Ground};
 
 #[derive(Deserialize)]
@@ -50,10 +50,10 @@ pub(super) async fn scan(host: &FilterHost, envelope: &Envelope, content: &Conte
         fields.extend(envelope.hello.clone().map(|hello| ("Helo", hello)));
     }
     let recipients = BTreeSet::from_iter(envelope.recipients.iter().map(|recipient| &recipient.address));
-    let named = recipients.iter().take(FILTER_RECIPIENTS_MAX);
-    fields.extend(named.map(|address| ("Rcpt", format!("<{address}>"))));
-    let only = recipients.first().filter(|_| recipients.len() == 1);
-    fields.extend(only.map(|address| ("Deliver-To", address.to_string())));
+    let listed_recipients = recipients.iter().take(FILTER_RECIPIENTS_MAX);
+    fields.extend(listed_recipients.map(|address| ("Rcpt", format!("<{address}>"))));
+    let sole_recipient = recipients.first().filter(|_| recipients.len() == 1);
+    fields.extend(sole_recipient.map(|address| ("Deliver-To", address.to_string())));
     // Omit a field that contains a control character. Treating it as an error would let the message bypass the filter.
     let values = fields
         .into_iter()
@@ -62,8 +62,8 @@ pub(super) async fn scan(host: &FilterHost, envelope: &Envelope, content: &Conte
         request.header(name, value)
     });
     let (status, answer) = send(host, request, content).await?;
-    let said = parse_response(&answer).filter(|_| status == StatusCode::OK);
-    said.ok_or_else(|| protocol_error(&format!("{} {answer}", status.as_u16())))
+    let response = parse_response(&answer).filter(|_| status == StatusCode::OK);
+    response.ok_or_else(|| protocol_error(&format!("{} {answer}", status.as_u16())))
 }
 
 pub(super) async fn learn(
@@ -87,7 +87,7 @@ pub(super) async fn learn(
 }
 
 pub(super) async fn ping(host: &FilterHost) -> anyhow::Result<()> {
-    let (_, answer) = send(host, Request::get("/ping"), &Content::of(Bytes::new())).await?;
+    let (_, answer) = send(host, Request::get("/ping"), &Content::from_bytes(Bytes::new())).await?;
     (answer.trim() == "pong")
         .then_some(())
         .ok_or_else(|| protocol_error(&answer))
@@ -100,7 +100,7 @@ async fn send(host: &FilterHost, request: Builder, content: &Content) -> anyhow:
     // The connection ends when this future drops `sender`.
     let answer = async move {
         let (head, body) = sender.send_request(request).await.context("ask it")?.into_parts();
-        let body = Limited::new(body, FILTER_ANSWER_BYTES_MAX).collect().await;
+        let body = Limited::new(body, FILTER_RESPONSE_BYTES_MAX).collect().await;
         let body = body.map_err(|error| anyhow!("read its answer: {error}"))?.to_bytes();
         Ok((head.status, String::from_utf8_lossy(&body).into_owned()))
     };
@@ -119,8 +119,8 @@ pub(super) fn parse_response(answer: &str) -> Option<FilterResponse> {
         "add header" | "rewrite subject" | "quarantine" | "discard" => Action::Junk,
         "" => return None,
         // A custom action that the site has defined in `actions.conf`.
-        own => {
-            details = format!("action {own}, {details}");
+        custom_action => {
+            details = format!("action {custom_action}, {details}");
             Action::Junk
         }
     };
@@ -130,7 +130,7 @@ pub(super) fn parse_response(answer: &str) -> Option<FilterResponse> {
     let symbols = symbols
         .iter()
         .map(|(name, symbol)| format!(" {name}({:.1})", symbol.score));
-    Some(FilterResponse::Opinion(Opinion {
+    Some(FilterResponse::Verdict(FilterVerdict {
         action,
         ground: if is_virus { Ground::Virus } else { Ground::Spam },
         details: details + &String::from_iter(symbols),

@@ -88,5 +88,8 @@ pub fn inbound_with(hosts: &[&FakeSpamd], lines: &str) -> InboundConfig {
     let hosts = Vec::from_iter(hosts.iter().map(|host| host.host())).join(", ");
     write!(text, "hosts = [{hosts}]\n{lines}").expect("writes");
     let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &text);
-    config.expect("the cluster file is valid").inbound.expect("the cluster file has an inbound section")
+    config
+        .expect("the cluster file is valid")
+        .inbound
+        .expect("the cluster file has an inbound section")
 }

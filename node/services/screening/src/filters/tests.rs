@@ -13,7 +13,7 @@ use crate::Recipient;
 
 fn describe(response: Option<FilterResponse>) -> String {
     match response {
-        Some(FilterResponse::Opinion(Opinion {
+        Some(FilterResponse::Verdict(FilterVerdict {
             action,
             ground,
             details: words,
@@ -31,7 +31,7 @@ fn only_valid_protocol_responses_are_verdicts() {
             r#"{{"action": "{action}", "score": 7, "symbols": {symbols}}}"#
         ))
     };
-    for (said, expected) in [
+    for (response, expected) in [
         (clamd::parse_response("stream: OK\0"), "Pass Virus: no virus"),
         (clamd::parse_response("stream: A.B FOUND\0"), "Refuse Virus: virus A.B"),
         (
@@ -65,7 +65,7 @@ fn only_valid_protocol_responses_are_verdicts() {
         (rspamd("", "B"), "None"),
         (rspamd::parse_response(r#"{"error": "no"}"#), "None"),
     ] {
-        assert_eq!(describe(said), expected);
+        assert_eq!(describe(response), expected);
     }
 }
 
@@ -92,15 +92,15 @@ fn envelope() -> Envelope {
         recipients: vec![Recipient {
             address,
             account,
-            through: Vec::new(),
+            forwarders: Vec::new(),
         }],
         received: String::new(),
-        is_trial: false,
+        is_dry_run: false,
     }
 }
 
-async fn judged(filters: &Filters, message: &'static str) -> Vec<Action> {
-    let findings = filters.judge(&envelope(), &Content::of(message.into())).await;
+async fn actions_for(filters: &Filters, message: &'static str) -> Vec<Action> {
+    let findings = filters.judge(&envelope(), &Content::from_bytes(message.into())).await;
     findings.iter().map(|finding| finding.action).collect()
 }
 
@@ -119,17 +119,24 @@ async fn the_cluster_file_bounds_what_a_filter_sees_and_does() {
         ("domains = ['Demo.Test.']", &[Action::Refuse]),
         ("domains = ['other.test']", &[]),
     ] {
-        assert_eq!(judged(&filters(&[&host], lines), "WORST").await, expected, "{lines}");
+        assert_eq!(
+            actions_for(&filters(&[&host], lines), "WORST").await,
+            expected,
+            "{lines}"
+        );
     }
 }
 
 #[tokio::test]
 async fn failing_host_is_skipped_until_it_gives_a_verdict_again() {
-    for mood in [Behavior::Dead, Behavior::Garbled] {
-        let (first, second) = (FakeSpamd::start(mood).await, FakeSpamd::start(Behavior::Healthy).await);
+    for behavior in [Behavior::Dead, Behavior::Garbled] {
+        let (first, second) = (
+            FakeSpamd::start(behavior).await,
+            FakeSpamd::start(Behavior::Healthy).await,
+        );
         let filters = filters(&[&first, &second], "");
         for _ in 0..2 {
-            assert_eq!(judged(&filters, "SPAM").await, [Action::Junk]);
+            assert_eq!(actions_for(&filters, "SPAM").await, [Action::Junk]);
         }
         assert_eq!(first.requests.lock().unwrap().len(), 1);
         let filter = &filters.0[0];
@@ -148,20 +155,23 @@ async fn hosts_that_hang_share_the_time_of_their_filter() {
         FakeSpamd::start(Behavior::Hung).await,
     );
     let filters = filters(&[&first, &second], "timeout_s = 1\nwhen_absent = 'defer'");
-    assert_eq!(judged(&filters, "SPAM").await, [Action::Defer]);
+    assert_eq!(actions_for(&filters, "SPAM").await, [Action::Defer]);
     assert_eq!(failing_hosts(&filters), [true, true]);
 }
 
 #[tokio::test]
 async fn training_reaches_every_learn_host_and_names_failures() {
-    let (well, dead) = (
+    let (healthy, dead) = (
         FakeSpamd::start(Behavior::Healthy).await,
         FakeSpamd::start(Behavior::Dead).await,
     );
-    assert!(!filters(&[&well], "").can_learn());
-    let filters = filters(&[&well], &format!("learn_hosts = [{}, {}]", dead.host(), well.host()));
+    assert!(!filters(&[&healthy], "").can_learn());
+    let filters = filters(
+        &[&healthy],
+        &format!("learn_hosts = [{}, {}]", dead.host(), healthy.host()),
+    );
     let error = filters
-        .learn(&Content::of("text".into()), false, &ann())
+        .learn(&Content::from_bytes("text".into()), false, &ann())
         .await
         .unwrap_err();
     assert!(
@@ -169,7 +179,7 @@ async fn training_reaches_every_learn_host_and_names_failures() {
         "{error}"
     );
     assert_eq!(
-        *well.requests.lock().unwrap(),
+        *healthy.requests.lock().unwrap(),
         ["TELL SPAMC/1.5\r\nMessage-class: ham\r\nSet: local\r\nContent-length: 4\r\n\r\ntext"]
     );
 }
@@ -191,22 +201,22 @@ async fn captured_request(kind: FilterKind) -> String {
         .remove(0);
     let (filter, content) = (
         Filter::new(FilterConfig { kind, ..config }),
-        Content::of(MESSAGE.into()),
+        Content::from_bytes(MESSAGE.into()),
     );
     let listen = async {
-        let (mut stream, mut heard) = (listener.accept().await.unwrap().0, Vec::new());
-        while !heard.ends_with(MESSAGE.as_bytes()) {
-            heard.push(stream.read_u8().await.unwrap());
+        let (mut stream, mut received) = (listener.accept().await.unwrap().0, Vec::new());
+        while !received.ends_with(MESSAGE.as_bytes()) {
+            received.push(stream.read_u8().await.unwrap());
         }
-        String::from_utf8(heard).unwrap()
+        String::from_utf8(received).unwrap()
     };
     tokio::join!(listen, filter.scan(&host, &envelope, &content)).0
 }
 
 #[tokio::test]
 async fn rspamd_gets_the_confirmed_client_name() {
-    let question = captured_request(FilterKind::Rspamd).await;
-    assert!(question.contains("\r\nhostname: out.far.test\r\n"), "{question}");
+    let request = captured_request(FilterKind::Rspamd).await;
+    assert!(request.contains("\r\nhostname: out.far.test\r\n"), "{request}");
 }
 
 #[tokio::test]

@@ -2,6 +2,7 @@
 //!
 //! Invariant: only a verdict marks a host as healthy again. A filter may answer pings and still fail on every message.
 
+use async_trait::async_trait;
 use bytes::Bytes;
 use cluster_config::WhenAbsent;
 use cluster_directory::Subject;
@@ -12,11 +13,11 @@ use node_base::worker::Worker;
 use tokio::time::sleep;
 
 use super::filter::{Filter, Host, with_timeout};
-use crate::limits::{FILTER_PONG_WITHIN, FILTER_PROBED_EVERY};
+use crate::limits::{FILTER_PING_TIMEOUT, FILTER_PROBE_INTERVAL};
 use crate::{Content, Envelope, Screening};
 
 /// The test message. It names no domain, so the filter makes no lookups.
-const PROBE: &[u8] = b"Subject: Holdfast probes this filter\r\n\r\nNobody gets this message.\r\n";
+const PROBE_MESSAGE: &[u8] = b"Subject: Holdfast probes this filter\r\n\r\nNobody gets this message.\r\n";
 
 /// The worker that probes the filter hosts.
 pub struct FilterWatch {
@@ -27,9 +28,10 @@ pub struct FilterWatch {
     /// The node that sends the probes.
     pub node: NodeId,
     /// The name of that node.
-    pub name: String,
+    pub node_name: String,
 }
 
+#[async_trait]
 impl Worker for FilterWatch {
     const NAME: &'static str = "filter-watch";
 
@@ -42,29 +44,33 @@ impl Worker for FilterWatch {
 impl FilterWatch {
     async fn watch(&self, filter: &Filter, host: &Host) {
         let mut is_failure_reported = false;
-        let mut probed = scan(filter, host).await;
+        let mut probe_result = scan(filter, host).await;
         loop {
-            if probed.is_err() != is_failure_reported {
-                is_failure_reported = probed.is_err();
-                self.report(filter, host, probed.err());
+            if probe_result.is_err() != is_failure_reported {
+                is_failure_reported = probe_result.is_err();
+                self.report(filter, host, probe_result.err());
             }
-            sleep(FILTER_PROBED_EVERY).await;
-            probed = probe(filter, host).await;
+            sleep(FILTER_PROBE_INTERVAL).await;
+            probe_result = probe(filter, host).await;
         }
     }
 
     fn report(&self, filter: &Filter, host: &Host, error: Option<anyhow::Error>) {
-        let what = format!("filter {} at {}", filter.config.name, host.address);
-        let (name, node) = (&self.name, Subject::Node(self.node));
+        let description = format!("filter {} at {}", filter.config.name, host.address);
+        let (name, node) = (&self.node_name, Subject::Node(self.node));
         let Some(error) = error else {
-            return (self.journal).record(EventKind::FilterBack, node, format!("{what} answers node {name} again"));
+            return (self.journal).record(
+                EventKind::FilterBack,
+                node,
+                format!("{description} answers node {name} again"),
+            );
         };
-        let then = match filter.config.when_absent {
+        let consequence = match filter.config.on_unavailable {
             _ if filter.hosts.iter().any(|host| host.last_error().is_none()) => "Another host is asked",
             WhenAbsent::Deliver => "Mail is delivered unchecked",
             WhenAbsent::Defer => "Mail is deferred",
         };
-        let text = format!("{what} fails node {name}: {error:#}. {then}");
+        let text = format!("{description} fails node {name}: {error:#}. {consequence}");
         self.journal.record(EventKind::FilterFailed, node, text);
     }
 }
@@ -74,7 +80,7 @@ pub(super) async fn probe(filter: &Filter, host: &Host) -> anyhow::Result<()> {
     if host.last_error().is_some() {
         return scan(filter, host).await;
     }
-    let pong = with_timeout(FILTER_PONG_WITHIN, filter.ping(&host.address)).await;
+    let pong = with_timeout(FILTER_PING_TIMEOUT, filter.ping(&host.address)).await;
     if pong.is_err() {
         host.record_result(&pong);
     }
@@ -91,9 +97,9 @@ async fn scan(filter: &Filter, host: &Host) -> anyhow::Result<()> {
         sender: ReversePath::Null,
         recipients: Vec::new(),
         received: String::new(),
-        is_trial: true,
+        is_dry_run: true,
     };
-    let content = Content::of(Bytes::from_static(PROBE));
+    let content = Content::from_bytes(Bytes::from_static(PROBE_MESSAGE));
     let answer = with_timeout(filter.config.timeout, filter.scan(&host.address, &envelope, &content)).await;
     host.record_result(&answer);
     answer.map(drop)

@@ -18,6 +18,7 @@ use std::collections::{HashMap, VecDeque};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use anyhow::Context;
+use async_trait::async_trait;
 use cluster_directory::{Directory, Read};
 use mail_model::{AccountId, MailboxId, SpecialUse, SystemFlags, Uid};
 use mailstore::command::Copied;
@@ -29,17 +30,17 @@ use node_base::worker::Worker;
 use tokio::time::{Instant, sleep_until};
 
 use self::limits::{
-    ACCOUNT_LESSONS_MAX, ACCOUNT_MOVES_WAITING_MAX, LEARN_AFTER, LESSON_BYTES_MAX, LESSONS_COUNTED_FOR,
-    LESSONS_PER_MOVE_MAX, MOVES_WAITING_MAX,
+    ACCOUNT_MOVES_PENDING_MAX, ACCOUNT_TRAINING_MESSAGES_MAX, MOVES_PENDING_MAX, TRAINING_DELAY,
+    TRAINING_MESSAGE_BYTES_MAX, TRAINING_MESSAGES_PER_MOVE_MAX, TRAINING_QUOTA_PERIOD,
 };
 use super::{Content, Screening};
 
 /// The pending moves of one node.
 #[derive(Default)]
-pub(super) struct Moves(Mutex<Waiting>);
+pub(super) struct Moves(Mutex<PendingMoves>);
 
 #[derive(Default)]
-struct Waiting {
+struct PendingMoves {
     /// The pending moves, oldest first.
     moves: VecDeque<Move>,
     /// The number of pending moves of each account.
@@ -48,7 +49,7 @@ struct Waiting {
 
 /// One MOVE or COPY.
 struct Move {
-    due: Instant,
+    due_at: Instant,
     account: Account,
     from: MailboxId,
     to: MailboxId,
@@ -61,7 +62,7 @@ impl Screening {
     pub fn record_move(&self, account: &Account, from: MailboxId, to: MailboxId, steps: &[Copied]) {
         if self.filters().can_learn() {
             self.0.moves.push(Move {
-                due: Instant::now() + LEARN_AFTER,
+                due_at: Instant::now() + TRAINING_DELAY,
                 account: account.clone(),
                 from,
                 to,
@@ -69,7 +70,7 @@ impl Screening {
                     .iter()
                     .rev()
                     .flat_map(newest_first)
-                    .take(LESSONS_PER_MOVE_MAX)
+                    .take(TRAINING_MESSAGES_PER_MOVE_MAX)
                     .collect(),
             });
         }
@@ -78,37 +79,37 @@ impl Screening {
 
 /// Returns the UIDs of each original and of its copy, newest first.
 fn newest_first(step: &Copied) -> impl Iterator<Item = (Uid, Uid)> {
-    let down = |range: &mailstore::UidRange| (range.first.get()..=range.last.get()).rev().filter_map(Uid::new);
+    let descending = |range: &mailstore::UidRange| (range.first.get()..=range.last.get()).rev().filter_map(Uid::new);
     step.source
         .ranges()
         .iter()
         .rev()
-        .flat_map(down)
-        .zip(step.target.iter().flat_map(down))
+        .flat_map(descending)
+        .zip(step.target.iter().flat_map(descending))
 }
 
 impl Moves {
-    fn push(&self, new: Move) {
-        let Waiting { moves, counts } = &mut *self.waiting();
-        let of_account = counts.get(&new.account.id()).copied().unwrap_or_default();
-        if moves.len() >= MOVES_WAITING_MAX || of_account >= ACCOUNT_MOVES_WAITING_MAX {
-            return count("dropped");
+    fn push(&self, new_move: Move) {
+        let PendingMoves { moves, counts } = &mut *self.lock();
+        let account_count = counts.get(&new_move.account.id()).copied().unwrap_or_default();
+        if moves.len() >= MOVES_PENDING_MAX || account_count >= ACCOUNT_MOVES_PENDING_MAX {
+            return count_outcome("dropped");
         }
-        counts.insert(new.account.id(), of_account + 1);
-        moves.push_back(new);
+        counts.insert(new_move.account.id(), account_count + 1);
+        moves.push_back(new_move);
     }
 
     /// Removes and returns the oldest move, if it is due.
     fn pop(&self, now: Instant) -> Option<Move> {
-        let Waiting { moves, counts } = &mut *self.waiting();
-        let oldest = moves.pop_front_if(|oldest| oldest.due <= now)?;
+        let PendingMoves { moves, counts } = &mut *self.lock();
+        let oldest = moves.pop_front_if(|oldest| oldest.due_at <= now)?;
         if let Some(count) = counts.remove(&oldest.account.id()).filter(|count| *count > 1) {
             counts.insert(oldest.account.id(), count - 1);
         }
         Some(oldest)
     }
 
-    fn waiting(&self) -> MutexGuard<'_, Waiting> {
+    fn lock(&self) -> MutexGuard<'_, PendingMoves> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -127,10 +128,10 @@ impl Move {
 
     /// Returns one moved message as the filters saw it, without our trace fields; `None` if it is not used for training.
     async fn message(&self, (original, copy): (Uid, Uid)) -> Result<Option<Content>, StoreError> {
-        let (left, _) = self.account.summaries(self.from, &[original], false).await?;
-        if left
+        let (originals, _) = self.account.summaries(self.from, &[original], false).await?;
+        if originals
             .iter()
-            .any(|left| !left.expunged && !left.hot.flags.contains(SystemFlags::DELETED))
+            .any(|originals| !originals.expunged && !originals.hot.flags.contains(SystemFlags::DELETED))
         {
             return Ok(None);
         }
@@ -138,10 +139,12 @@ impl Move {
             return Ok(None);
         };
         let reader = self.account.read(&details, details.cold.prefix.len() as u64..u64::MAX);
-        if reader.remaining() > LESSON_BYTES_MAX as u64 {
+        if reader.remaining() > TRAINING_MESSAGE_BYTES_MAX as u64 {
             return Ok(None);
         }
-        Ok(Some(Content::of(reader.read_head(LESSON_BYTES_MAX).await?.into())))
+        Ok(Some(Content::from_bytes(
+            reader.read_head(TRAINING_MESSAGE_BYTES_MAX).await?.into(),
+        )))
     }
 }
 
@@ -151,16 +154,17 @@ pub struct FilterTrainer(pub Screening, pub Directory);
 /// How many messages each account has trained with recently.
 type TrainingCounts = HashMap<AccountId, usize>;
 
+#[async_trait]
 impl Worker for FilterTrainer {
     const NAME: &'static str = "learning";
 
     async fn work(&self) {
         loop {
-            let (mut counts, end) = (TrainingCounts::new(), Instant::now() + LESSONS_COUNTED_FOR);
-            while Instant::now() < end {
-                let next = self.0.0.moves.waiting().moves.front().map(|oldest| oldest.due);
-                sleep_until(next.unwrap_or_else(|| Instant::now() + LEARN_AFTER)).await;
-                self.round(Instant::now(), &mut counts).await;
+            let (mut counts, period_end) = (TrainingCounts::new(), Instant::now() + TRAINING_QUOTA_PERIOD);
+            while Instant::now() < period_end {
+                let next_due = self.0.0.moves.lock().moves.front().map(|oldest| oldest.due_at);
+                sleep_until(next_due.unwrap_or_else(|| Instant::now() + TRAINING_DELAY)).await;
+                self.train_due_moves(Instant::now(), &mut counts).await;
             }
         }
     }
@@ -168,10 +172,10 @@ impl Worker for FilterTrainer {
 
 impl FilterTrainer {
     /// Trains with all moves that are due by `now`.
-    pub async fn round(&self, now: Instant, counts: &mut TrainingCounts) {
+    pub async fn train_due_moves(&self, now: Instant, counts: &mut TrainingCounts) {
         while let Some(moved) = self.0.0.moves.pop(now) {
             if let Err(error) = self.train(&moved, counts).await {
-                count("failed");
+                count_outcome("failed");
                 tracing::debug!(account = %moved.account.id(), "failed to train the filters with a moved message: {error:#}");
             }
         }
@@ -187,21 +191,21 @@ impl FilterTrainer {
         let address = address.context("the account is removed")?;
         let counts = counts.entry(moved.account.id()).or_default();
         for uids in &moved.uids {
-            if *counts >= ACCOUNT_LESSONS_MAX {
-                count("dropped");
+            if *counts >= ACCOUNT_TRAINING_MESSAGES_MAX {
+                count_outcome("dropped");
                 break;
             }
             if let Some(content) = moved.message(*uids).await? {
                 *counts += 1;
-                let taught = screening.filters().learn(&content, is_spam, address).await;
-                taught.map_err(anyhow::Error::msg)?;
-                count(if is_spam { "spam" } else { "ham" });
+                let result = screening.filters().learn(&content, is_spam, address).await;
+                result.map_err(anyhow::Error::msg)?;
+                count_outcome(if is_spam { "spam" } else { "ham" });
             }
         }
         Ok(())
     }
 }
 
-fn count(outcome: &'static str) {
+fn count_outcome(outcome: &'static str) {
     counter!("holdfast_lessons_total", "outcome" => outcome).increment(1);
 }

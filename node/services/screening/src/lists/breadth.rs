@@ -35,20 +35,20 @@ pub enum TooBroad {
 }
 
 /// Checks one pattern. `own_domains` are the names that appear in the header of mail for this site.
-pub(super) fn check_one(pattern: &Pattern, effect: RuleEffect, own: &[Domain]) -> Result<(), TooBroad> {
+pub(super) fn check_pattern(pattern: &Pattern, effect: RuleEffect, own_domains: &[Domain]) -> Result<(), TooBroad> {
     let is_too_broad = match pattern {
         Pattern::Address(_) | Pattern::Network(_) => false,
         Pattern::Domain(domain) if effect == RuleEffect::Allow => is_registry(domain),
         Pattern::Domain(domain) => matches!(domain.as_str(), "com" | "net" | "org"),
-        Pattern::Field { name, text } => COMMON_FIELDS.iter().any(|(field, usual)| {
+        Pattern::Field { name, text } => COMMON_FIELDS.iter().any(|(field, common_text)| {
             let letters = text
                 .bytes()
                 .filter(|byte| byte.is_ascii_alphanumeric() || !byte.is_ascii());
-            let names_us = || own.iter().any(|domain| format!("@{domain}>").contains(text));
+            let matches_own_domain = || own_domains.iter().any(|domain| format!("@{domain}>").contains(text));
             field == name
                 && (letters.count() < RULE_LETTERS_MIN
-                    || usual.contains(text)
-                    || matches!(*field, "to" | "received") && names_us())
+                    || common_text.contains(text)
+                    || matches!(*field, "to" | "received") && matches_own_domain())
         }),
     };
     match is_too_broad {
@@ -59,14 +59,14 @@ pub(super) fn check_one(pattern: &Pattern, effect: RuleEffect, own: &[Domain]) -
 
 /// Whether anybody can register a domain below this one, as below `com` and `co.uk`.
 fn is_registry(domain: &Domain) -> bool {
-    domain.as_str().split_once('.').is_none_or(|(first, top)| {
-        top.len() == 2 && matches!(first, "ac" | "co" | "com" | "edu" | "gov" | "ne" | "net" | "or" | "org")
+    domain.as_str().split_once('.').is_none_or(|(first, tld)| {
+        tld.len() == 2 && matches!(first, "ac" | "co" | "com" | "edu" | "gov" | "ne" | "net" | "or" | "org")
     })
 }
 
 /// Checks the combined size of the networks among the patterns that have the same effect in one list. Only addresses that hosts
 /// can have are counted, because bogon lists cover all other addresses.
-pub(super) fn check_together<'p>(patterns: impl Iterator<Item = &'p Pattern>) -> Result<(), TooBroad> {
+pub(super) fn check_combined_networks<'p>(patterns: impl Iterator<Item = &'p Pattern>) -> Result<(), TooBroad> {
     let (mut v4, mut v6) = (Vec::new(), Vec::new());
     for pattern in patterns {
         let Pattern::Network(network) = pattern else { continue };
@@ -76,23 +76,23 @@ pub(super) fn check_together<'p>(patterns: impl Iterator<Item = &'p Pattern>) ->
         }
     }
     // Count from 1.0.0.0 up to the multicast range for IPv4, and 2000::/3 for IPv6.
-    if covered(v4, 1 << 24, 224 << 24) > LIST_IPV4_ADDRESSES_MAX.into() {
+    if count_covered(v4, 1 << 24, 224 << 24) > LIST_IPV4_ADDRESSES_MAX.into() {
         return Err(TooBroad::Networks("IPv4", "an eighth"));
     }
-    if covered(v6, 1 << 45, 2 << 45) > LIST_IPV6_SITES_MAX.into() {
+    if count_covered(v6, 1 << 45, 2 << 45) > LIST_IPV6_SITES_MAX.into() {
         return Err(TooBroad::Networks("IPv6", "a /14"));
     }
     Ok(())
 }
 
 /// Returns how many numbers from `start` up to `end` lie in `ranges`. Each range is given as its first number and its length.
-fn covered(mut ranges: Vec<(u128, u128)>, mut start: u128, end: u128) -> u128 {
+fn count_covered(mut ranges: Vec<(u128, u128)>, mut start: u128, end: u128) -> u128 {
     ranges.sort_unstable();
     let mut sum = 0;
     for (first, length) in ranges {
-        let after = (first + length).min(end);
-        sum += after.saturating_sub(first.max(start));
-        start = start.max(after);
+        let range_end = (first + length).min(end);
+        sum += range_end.saturating_sub(first.max(start));
+        start = start.max(range_end);
     }
     sum
 }
@@ -103,14 +103,16 @@ mod tests {
 
     fn passes(effect: RuleEffect, texts: &str) -> bool {
         let patterns = Vec::from_iter(texts.split('|').map(|text| text.parse().unwrap()));
-        let own = [Domain::new("demo.test").unwrap()];
-        patterns.iter().all(|pattern| check_one(pattern, effect, &own).is_ok())
-            && check_together(patterns.iter()).is_ok()
+        let own_domains = [Domain::new("demo.test").unwrap()];
+        patterns
+            .iter()
+            .all(|pattern| check_pattern(pattern, effect, &own_domains).is_ok())
+            && check_combined_networks(patterns.iter()).is_ok()
     }
 
     #[test]
     fn i25_nothing_matches_everybody_however_it_is_put_together() {
-        let eights = |count| Vec::from_iter((1..=count).map(|first| format!("{first}.0.0.0/8"))).join("|");
+        let slash_8_networks = |count| Vec::from_iter((1..=count).map(|first| format!("{first}.0.0.0/8"))).join("|");
         let broad = [
             "0.0.0.0/0",
             "::/0",
@@ -118,7 +120,7 @@ mod tests {
             "2000::/3",
             "2a00::/12",
             "2400::/14|2600::/14",
-            &eights(33),
+            &slash_8_networks(33),
             ".com",
             "From: @",
             "Subject:",
@@ -129,7 +131,7 @@ mod tests {
             "Content-Type: text",
         ];
         let narrow = [
-            &eights(32),
+            &slash_8_networks(32),
             "0.0.0.0/8|224.0.0.0/3|64.0.0.0/3|64.0.0.0/4",
             "8000::/1|2001:db8::/32|2001:db8::1",
             "example.co.uk",

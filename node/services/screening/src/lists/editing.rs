@@ -6,8 +6,8 @@ use cluster_directory::{
 use mail_model::AccountId;
 
 use super::Pattern;
-use super::breadth::{TooBroad, check_one, check_together};
-use super::limits::{ACCOUNT_RULES_MAX, FIELD_RULES_MAX, RULE_ATTEMPTS, SITE_RULES_MAX};
+use super::breadth::{TooBroad, check_combined_networks, check_pattern};
+use super::limits::{ACCOUNT_RULES_MAX, FIELD_RULES_MAX, RULE_ATTEMPTS_MAX, SITE_RULES_MAX};
 
 /// Why a rule was not set, or may not have been set.
 #[derive(Debug, thiserror::Error)]
@@ -33,23 +33,23 @@ pub async fn set_rule(
     pattern: &Pattern,
     terms: RuleTerms,
 ) -> Result<(), SetRuleError> {
-    let own = match pattern {
+    let own_domains = match pattern {
         Pattern::Field { .. } => directory.domain_names(Read::Fresh).await?,
         _ => Vec::new(),
     };
-    check_one(pattern, terms.effect, &own)?;
+    check_pattern(pattern, terms.effect, &own_domains)?;
     let name = RuleName {
         owner,
         pattern: pattern.to_string(),
     };
-    for _ in 0..RULE_ATTEMPTS {
-        let mut list = directory.list_rules(ListSelector::Of(owner), Read::Fresh).await?;
+    for _ in 0..RULE_ATTEMPTS_MAX {
+        let mut list = directory.list_rules(ListSelector::Owner(owner), Read::Fresh).await?;
         list.rules.retain(|(other, _)| *other != name);
         check_with_others(&list.rules, owner, pattern, &terms)?;
         let command = SetListRule {
             name: name.clone(),
             terms: terms.clone(),
-            seen_changes: list.changes,
+            expected_changes: list.changes,
         };
         match directory.change(command).await {
             Err(ChangeError::Rejected(Rejection::ListsChanged)) => {}
@@ -70,12 +70,14 @@ fn check_with_others(
     if others.len() >= rules_max {
         return Err(SetRuleError::Full(rules_max, "rules"));
     }
-    let read = |(name, rule): &(RuleName, ListRule)| Some((name.pattern.parse().ok()?, rule.terms.effect));
-    let others: Vec<(Pattern, _)> = others.iter().filter_map(read).collect();
+    let parse_rule = |(name, rule): &(RuleName, ListRule)| Some((name.pattern.parse().ok()?, rule.terms.effect));
+    let others: Vec<(Pattern, _)> = others.iter().filter_map(parse_rule).collect();
     let is_field = |pattern: &Pattern| matches!(pattern, Pattern::Field { .. });
     if is_field(pattern) && others.iter().filter(|(other, _)| is_field(other)).count() >= FIELD_RULES_MAX {
         return Err(SetRuleError::Full(FIELD_RULES_MAX, "rules for header fields"));
     }
-    let alike = others.iter().filter(|(_, effect)| *effect == terms.effect);
-    Ok(check_together(alike.map(|(other, _)| other).chain([pattern]))?)
+    let same_effect = others.iter().filter(|(_, effect)| *effect == terms.effect);
+    Ok(check_combined_networks(
+        same_effect.map(|(other, _)| other).chain([pattern]),
+    )?)
 }

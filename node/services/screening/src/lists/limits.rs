@@ -26,25 +26,25 @@ pub const LIST_IPV4_ADDRESSES_MAX: u64 = 1 << 29;
 pub const LIST_IPV6_SITES_MAX: u64 = 1 << 34;
 
 /// Maximum attempts to set a rule while the lists are being changed concurrently.
-pub const RULE_ATTEMPTS: usize = 8;
+pub const RULE_ATTEMPTS_MAX: usize = 8;
 
 /// Interval at which a node reports its collected hits, if there are any.
-pub const HITS_EVERY: Duration = Duration::from_secs(10);
+pub const HITS_REPORT_INTERVAL: Duration = Duration::from_secs(10);
 
 /// How often a node checks whether the file of a subscribed list has changed.
-pub const LIST_FILE_EVERY: Duration = Duration::from_secs(5);
+pub const LIST_FILE_POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// How often a node downloads a subscribed list. Publishers ask not to be polled more often.
-pub const LIST_DOWNLOAD_EVERY: Duration = Duration::from_hours(1);
+pub const LIST_DOWNLOAD_INTERVAL: Duration = Duration::from_hours(1);
 
 /// The delay before a failed download is retried.
-pub const LIST_DOWNLOAD_RETRY: Duration = Duration::from_mins(5);
+pub const LIST_DOWNLOAD_RETRY_DELAY: Duration = Duration::from_mins(5);
 
 /// Timeout for one download.
-pub const LIST_DOWNLOAD_WITHIN: Duration = Duration::from_mins(1);
+pub const LIST_DOWNLOAD_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// Maximum number of characters of an invalid line that a warning quotes.
-pub const LIST_QUOTED_MAX: usize = 200;
+pub const LIST_QUOTE_CHARS_MAX: usize = 200;
 
 /// Maximum number of rules that the administrator's page shows. It shows the rules with the most hits.
 pub const RULES_SHOWN_MAX: usize = 100;
@@ -53,7 +53,9 @@ const _: () = assert!(FIELD_RULES_MAX < ACCOUNT_RULES_MAX && ACCOUNT_RULES_MAX <
 const _: () = assert!(SITE_RULES_MAX < LIST_RULES_MAX);
 
 mail_model::limits_table!("node: lists":
-    SITE_RULES_MAX, ACCOUNT_RULES_MAX, FIELD_RULES_MAX, RULE_FIELDS_BYTES_MAX, RULE_LETTERS_MIN, LIST_IPV4_ADDRESSES_MAX,
-    LIST_IPV6_SITES_MAX, RULE_ATTEMPTS, HITS_EVERY, LIST_FILE_EVERY, LIST_DOWNLOAD_EVERY, LIST_DOWNLOAD_RETRY,
-    LIST_DOWNLOAD_WITHIN, LIST_QUOTED_MAX, RULES_SHOWN_MAX,
+    SITE_RULES_MAX, ACCOUNT_RULES_MAX, FIELD_RULES_MAX, RULE_FIELDS_BYTES_MAX, RULE_LETTERS_MIN,
+    LIST_IPV4_ADDRESSES_MAX, LIST_IPV6_SITES_MAX, RULE_ATTEMPTS_MAX as "RULE_ATTEMPTS",
+    HITS_REPORT_INTERVAL as "HITS_EVERY", LIST_FILE_POLL_INTERVAL as "LIST_FILE_EVERY",
+    LIST_DOWNLOAD_INTERVAL as "LIST_DOWNLOAD_EVERY", LIST_DOWNLOAD_RETRY_DELAY as "LIST_DOWNLOAD_RETRY",
+    LIST_DOWNLOAD_TIMEOUT as "LIST_DOWNLOAD_WITHIN", LIST_QUOTE_CHARS_MAX as "LIST_QUOTED_MAX", RULES_SHOWN_MAX,
 );

@@ -20,6 +20,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::SystemTime;
 
+use async_trait::async_trait;
 use cluster_config::Subscription;
 use cluster_config::admin::{Effect, SubscriptionRow};
 use cluster_directory::{Directory, RuleEffect};
@@ -34,7 +35,7 @@ pub use self::editing::{SetRuleError, set_rule};
 pub use self::pattern::Pattern;
 pub use self::rules::RuleFollower;
 use self::rules::{Rules, Tables};
-use self::subscribed::Subscribed;
+use self::subscribed::SubscribedList;
 use self::table::{MatchInput, Table};
 use super::senders::Identity;
 use super::{Action, Envelope, Finding, Ground, Scope};
@@ -46,22 +47,22 @@ pub struct Lists {
     /// This node's cache of the rules, and their unreported hits.
     pub rules: Rules,
     /// The subscribed lists, in the order of the cluster file.
-    subscribed: Vec<Arc<Subscribed>>,
+    subscribed: Vec<Arc<SubscribedList>>,
 }
 
 /// Which list a rule is in.
 #[derive(Clone, Copy)]
 enum Source<'l> {
     /// The list of an account, or with `None` the list of the site.
-    Own(Option<AccountId>),
-    Subscribed(&'l Subscribed),
+    Local(Option<AccountId>),
+    Subscribed(&'l SubscribedList),
 }
 
 impl Lists {
     /// Opens the subscribed lists. Blocks.
     pub fn open<'c>(subscriptions: impl Iterator<Item = &'c Subscription>, state_dir: &Path) -> Self {
         let dir = &state_dir.join("lists");
-        let open = |config: &Subscription| Arc::new(Subscribed::open(config.clone(), dir));
+        let open = |config: &Subscription| Arc::new(SubscribedList::open(config.clone(), dir));
         Self {
             rules: Rules::default(),
             subscribed: subscriptions.map(open).collect(),
@@ -69,7 +70,7 @@ impl Lists {
     }
 
     /// Whether it is certain that no rule can match any message.
-    pub(super) fn is_idle(&self) -> bool {
+    pub(super) fn is_known_empty(&self) -> bool {
         self.subscribed.is_empty() && self.rules.is_empty()
     }
 
@@ -82,28 +83,28 @@ impl Lists {
         identity: Option<&Identity>,
     ) -> Vec<Finding> {
         match self.rules.current(directory).await {
-            Ok(tables) => self.judge_by(&tables, envelope, header, identity),
+            Ok(tables) => self.judge_with_tables(&tables, envelope, header, identity),
             Err(error) => vec![finding(Action::Defer, error.to_string(), Scope::All)],
         }
     }
 
-    fn judge_by(
+    fn judge_with_tables(
         &self,
         tables: &Tables,
         envelope: &Envelope,
         header: &[u8],
         identity: Option<&Identity>,
     ) -> Vec<Finding> {
-        let own = |owner| Some((Source::Own(owner), tables.by_owner.get(&owner)?));
-        let accounts = BTreeSet::from_iter(envelope.recipients.iter().flat_map(super::Recipient::owners));
+        let local_list = |owner| Some((Source::Local(owner), tables.by_owner.get(&owner)?));
+        let accounts = BTreeSet::from_iter(envelope.recipients.iter().flat_map(super::Recipient::list_owners));
         let entries = Vec::from_iter(self.subscribed.iter().map(|list| list.entries()));
         let subscribed = self.subscribed.iter().zip(&entries);
-        let lists: Vec<(Source<'_>, &Table)> = (accounts.into_iter().map(Some).chain([None]).filter_map(own))
+        let lists: Vec<(Source<'_>, &Table)> = (accounts.into_iter().map(Some).chain([None]).filter_map(local_list))
             .chain(subscribed.map(|(list, entries)| (Source::Subscribed(list), &entries.table)))
             .collect();
         let names = BTreeSet::from_iter(lists.iter().flat_map(|(_, table)| table.field_names()));
         let input = match_input(envelope, header, &Vec::from_iter(names), identity);
-        let (mut open, now_ms) = (BTreeSet::from_iter(0..envelope.recipients.len()), now_ms());
+        let (mut undecided, now_ms) = (BTreeSet::from_iter(0..envelope.recipients.len()), now_ms());
         let mut findings = Vec::new();
         let decisions = lists
             .iter()
@@ -111,34 +112,36 @@ impl Lists {
         let mut decisions = Vec::from_iter(decisions);
         // Personal lists come first. Forwarded mail passes through several personal lists, and the strictest one decides.
         decisions.sort_by_key(|(source, (_, effect))| match (source, effect) {
-            (Source::Own(Some(_)), RuleEffect::Deny) => 0,
-            (Source::Own(Some(_)), RuleEffect::Junk) => 1,
-            (Source::Own(Some(_)), RuleEffect::Allow) => 2,
-            (Source::Own(None) | Source::Subscribed(_), _) => 3,
+            (Source::Local(Some(_)), RuleEffect::Deny) => 0,
+            (Source::Local(Some(_)), RuleEffect::Junk) => 1,
+            (Source::Local(Some(_)), RuleEffect::Allow) => 2,
+            (Source::Local(None) | Source::Subscribed(_), _) => 3,
         });
         for (source, (pattern, effect)) in decisions {
-            let is_reached = |index: &usize| match source {
-                Source::Own(Some(owner)) => envelope.recipients[*index].owners().any(|own| own == owner),
-                Source::Own(None) | Source::Subscribed(_) => true,
+            let is_covered = |index: &usize| match source {
+                Source::Local(Some(owner)) => envelope.recipients[*index]
+                    .list_owners()
+                    .any(|local_list| local_list == owner),
+                Source::Local(None) | Source::Subscribed(_) => true,
             };
-            let indexes = BTreeSet::from_iter(open.extract_if(.., is_reached));
+            let indexes = BTreeSet::from_iter(undecided.extract_if(.., is_covered));
             if indexes.is_empty() {
                 continue;
             }
-            if !envelope.is_trial {
-                self.count(source, pattern, effect);
+            if !envelope.is_dry_run {
+                self.count_hit(source, pattern, effect);
             }
             findings.push(source.finding(pattern, effect, Scope::Only(indexes)));
         }
         findings
     }
 
-    fn count(&self, source: Source<'_>, pattern: &Pattern, effect: RuleEffect) {
+    fn count_hit(&self, source: Source<'_>, pattern: &Pattern, effect: RuleEffect) {
         match source {
-            Source::Own(owner) => self.rules.hit(owner, pattern),
+            Source::Local(owner) => self.rules.record_hit(owner, pattern),
             Source::Subscribed(list) => drop(list.hits.fetch_add(1, Ordering::Relaxed)),
         }
-        counter!("holdfast_list_hits_total", "effect" => shown_effect(effect).to_string()).increment(1);
+        counter!("holdfast_list_hits_total", "effect" => to_admin_effect(effect).to_string()).increment(1);
     }
 
     /// Returns the status of the subscribed lists on the named node.
@@ -157,8 +160,8 @@ impl Lists {
 impl Source<'_> {
     fn finding(self, pattern: &Pattern, effect: RuleEffect, scope: Scope) -> Finding {
         let list = match self {
-            Self::Own(Some(_)) => "the recipient's list".to_owned(),
-            Self::Own(None) => "the site's list".to_owned(),
+            Self::Local(Some(_)) => "the recipient's list".to_owned(),
+            Self::Local(None) => "the site's list".to_owned(),
             Self::Subscribed(list) => format!("the list {}", list.config.name),
         };
         let action = match effect {
@@ -166,9 +169,13 @@ impl Source<'_> {
             RuleEffect::Junk => Action::Junk,
             RuleEffect::Deny => Action::Refuse,
         };
-        let mut finding = finding(action, format!("{list} says {} {pattern}", shown_effect(effect)), scope);
-        if let Self::Own(Some(owner)) = self {
-            finding.ground = Ground::OwnRule(owner);
+        let mut finding = finding(
+            action,
+            format!("{list} says {} {pattern}", to_admin_effect(effect)),
+            scope,
+        );
+        if let Self::Local(Some(owner)) = self {
+            finding.ground = Ground::AccountRule(owner);
         }
         finding
     }
@@ -207,7 +214,7 @@ fn match_input(envelope: &Envelope, header: &[u8], names: &[&str], identity: Opt
 }
 
 /// Converts an effect to the type that administrators see.
-pub fn shown_effect(effect: RuleEffect) -> Effect {
+pub fn to_admin_effect(effect: RuleEffect) -> Effect {
     match effect {
         RuleEffect::Allow => Effect::Allow,
         RuleEffect::Junk => Effect::Junk,
@@ -218,11 +225,12 @@ pub fn shown_effect(effect: RuleEffect) -> Effect {
 /// Keeps the subscribed lists up to date.
 pub struct Subscriber(pub Screening);
 
+#[async_trait]
 impl Worker for Subscriber {
     const NAME: &'static str = "subscriptions";
 
     async fn work(&self) {
         let lists = &self.0.lists().subscribed;
-        join_all(lists.iter().cloned().map(Subscribed::follow)).await;
+        join_all(lists.iter().cloned().map(SubscribedList::refresh_loop)).await;
     }
 }

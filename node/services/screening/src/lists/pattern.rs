@@ -55,10 +55,10 @@ impl Pattern {
     }
 
     /// Parses a word that names an address, a domain or a network, but not a header field.
-    pub(super) fn of_word(word: &str) -> Result<Self, InvalidPattern> {
-        let other = || InvalidPattern::Other(word.to_owned());
-        if let Some(odd) = describe_lookalike(word) {
-            return Err(InvalidPattern::Lookalike(word.to_owned(), odd));
+    pub(super) fn parse_word(word: &str) -> Result<Self, InvalidPattern> {
+        let invalid = || InvalidPattern::Other(word.to_owned());
+        if let Some(lookalike) = describe_lookalike(word) {
+            return Err(InvalidPattern::Lookalike(word.to_owned(), lookalike));
         }
         if word.contains('*') && word.chars().all(|letter| matches!(letter, '*' | '@' | '.')) {
             return Err(InvalidPattern::Everybody(word.to_owned()));
@@ -69,26 +69,26 @@ impl Pattern {
             .trim_matches(['<', '>', '[', ']']);
         let name = ["*@*.", "*@", "@", "*.", "."]
             .iter()
-            .find_map(|any| bare.strip_prefix(any));
+            .find_map(|wildcard| bare.strip_prefix(wildcard));
         if name
             .unwrap_or(bare)
             .contains(['*', ' ', '<', '>', ',', ';', char::REPLACEMENT_CHARACTER])
         {
-            return Err(other());
+            return Err(invalid());
         }
         if name.is_none() && bare.contains('@') {
-            return Address::new(bare).map(Self::Address).map_err(|_| other());
+            return Address::new(bare).map(Self::Address).map_err(|_| invalid());
         }
         match bare.parse() {
             Ok(network) => return Ok(Self::Network(network)),
             Err(InvalidNetwork::Syntax(_)) => {}
             Err(error) => return Err(error.into()),
         }
-        let domain = Domain::new(name.unwrap_or(bare)).map_err(|_| other())?;
-        let top = domain.as_str().rsplit('.').next().unwrap_or_default();
+        let domain = Domain::new(name.unwrap_or(bare)).map_err(|_| invalid())?;
+        let tld = domain.as_str().rsplit('.').next().unwrap_or_default();
         // Syntactically, a date, a mistyped IP address and any single word are all valid domains, so reject them here.
-        let is_meant = top.starts_with(char::is_alphabetic) && (name.is_some() || top != domain.as_str());
-        is_meant.then_some(Self::Domain(domain)).ok_or_else(other)
+        let is_plausible = tld.starts_with(char::is_alphabetic) && (name.is_some() || tld != domain.as_str());
+        is_plausible.then_some(Self::Domain(domain)).ok_or_else(invalid)
     }
 }
 
@@ -113,7 +113,7 @@ impl FromStr for Pattern {
                     text: fold(rest).trim().to_owned(),
                 })
             }
-            _ => Self::of_word(text),
+            _ => Self::parse_word(text),
         }
     }
 }
@@ -123,7 +123,7 @@ impl fmt::Display for Pattern {
         match self {
             Self::Address(address) => f.write_str(&address.quoted()),
             Self::Domain(domain) if domain.as_str().contains('.') => domain.fmt(f),
-            Self::Domain(top) => write!(f, ".{top}"),
+            Self::Domain(tld) => write!(f, ".{tld}"),
             Self::Network(network) => network.fmt(f),
             Self::Field { name, text } if text.is_empty() => write!(f, "{name}:"),
             Self::Field { name, text } => write!(f, "{name}: {text}"),
@@ -167,15 +167,21 @@ mod tests {
 
     #[test]
     fn ambiguous_patterns_are_rejected() {
-        for (text, why) in [
+        for (text, expected_error) in [
             ("*@*", "everybody"),
             ("192.0.2.7/24", "the network is 192.0.2.0/24"),
             ("my\u{2013}shop.example", "typographic dash"),
         ] {
-            assert!(text.parse::<Pattern>().unwrap_err().to_string().contains(why), "{text}");
+            assert!(
+                text.parse::<Pattern>()
+                    .unwrap_err()
+                    .to_string()
+                    .contains(expected_error),
+                "{text}"
+            );
         }
-        let others = "|spam|192.0.2|192.0.2.256|192.0.2.*|spam*@example.org|::ffff:0:0/96|a@b.org, c@d.org|Ann <a@b.org>|X: \u{1b}";
-        for text in others.split('|') {
+        let invalid = "|spam|192.0.2|192.0.2.256|192.0.2.*|spam*@example.org|::ffff:0:0/96|a@b.org, c@d.org|Ann <a@b.org>|X: \u{1b}";
+        for text in invalid.split('|') {
             assert_eq!(text.parse::<Pattern>(), Err(InvalidPattern::Other(text.to_owned())));
         }
     }

@@ -9,8 +9,8 @@ use cluster_config::text::{self, trimmed};
 use cluster_directory::RuleEffect;
 
 use super::Pattern;
-use super::breadth::{TooBroad, check_one, check_together};
-use super::limits::LIST_QUOTED_MAX;
+use super::breadth::{TooBroad, check_combined_networks, check_pattern};
+use super::limits::LIST_QUOTE_CHARS_MAX;
 use super::pattern::InvalidPattern;
 use super::table::{Entry, Table};
 
@@ -24,71 +24,73 @@ pub(super) struct Entries {
 
 /// Why no entry of a file is used.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum Unusable {
+pub(super) enum ListParseError {
     #[error(transparent)]
-    NoText(#[from] io::Error),
+    NotText(#[from] io::Error),
     #[error("it is no list: {0}")]
-    NoList(String),
+    NotAList(String),
     #[error(transparent)]
     TooBroad(#[from] TooBroad),
 }
 
 /// Parses a list file. Blocks for a moment, because a list may have several hundred thousand lines.
-pub(super) fn read(bytes: &[u8], effect: RuleEffect) -> Result<Entries, Unusable> {
+pub(super) fn read(bytes: &[u8], effect: RuleEffect) -> Result<Entries, ListParseError> {
     // Only UTF-16 text has zero bytes. For other text, lossy decoding makes a comment in a legacy charset harmless, because no
     // pattern contains the replacement character.
     let text = match bytes.contains(&0) {
         true => text::read(bytes)?,
         false => text::read(String::from_utf8_lossy(bytes).as_bytes())?,
     };
-    let (mut patterns, mut wrong, mut first_wrong) = (Vec::new(), 0, None);
+    let (mut patterns, mut invalid_count, mut first_invalid) = (Vec::new(), 0, None);
     for (line, number) in text.lines().zip(1..) {
-        match entry(line, effect) {
+        match parse_line(line, effect) {
             Ok(pattern) => patterns.extend(pattern),
             // Ignore a title line or a line of column names.
             Err(_) if patterns.is_empty() && !line.contains(['.', '@', ':', '<', '*']) => {}
-            Err(why) => {
-                wrong += 1;
-                first_wrong.get_or_insert_with(|| (number, String::from_iter(why.chars().take(LIST_QUOTED_MAX))));
+            Err(reason) => {
+                invalid_count += 1;
+                first_invalid
+                    .get_or_insert_with(|| (number, String::from_iter(reason.chars().take(LIST_QUOTE_CHARS_MAX))));
             }
         }
     }
-    let skipped = first_wrong.map(|(number, why)| match wrong {
-        1 => format!("line {number} is left out: {why}"),
-        _ => format!("{wrong} lines are left out, first line {number}: {why}"),
+    let skipped = first_invalid.map(|(number, reason)| match invalid_count {
+        1 => format!("line {number} is left out: {reason}"),
+        _ => format!("{invalid_count} lines are left out, first line {number}: {reason}"),
     });
-    if wrong > patterns.len() {
-        return Err(Unusable::NoList(skipped.unwrap_or_default()));
+    if invalid_count > patterns.len() {
+        return Err(ListParseError::NotAList(skipped.unwrap_or_default()));
     }
-    check_together(patterns.iter())?;
+    check_combined_networks(patterns.iter())?;
     let (mut table, expires_ms) = (Table::default(), None);
     for pattern in patterns {
-        check_one(&pattern, effect, &[])?;
+        check_pattern(&pattern, effect, &[])?;
         table.insert(pattern, Entry { effect, expires_ms });
     }
     Ok(Entries { table, skipped })
 }
 
 /// Parses one line. Returns `None` if the line is empty or only a comment.
-fn entry(line: &str, effect: RuleEffect) -> Result<Option<Pattern>, String> {
+fn parse_line(line: &str, effect: RuleEffect) -> Result<Option<Pattern>, String> {
     // A JSON key ends with these characters.
     let line = without_comment(trimmed(line)).replace("\":", ",");
     // Each word is paired with whether it may be an entry, that is, whether it is first in its column or in angle brackets.
     let mut words = Vec::new();
     for column in line.split([',', ';', '\t', '|']) {
-        let all = column
+        let column_words = column
             .split_whitespace()
             .map(|word| trimmed(word).trim_matches(is_quote));
-        let all = all.filter(|word| !matches!(*word, "" | "-" | "•"));
+        let column_words = column_words.filter(|word| !matches!(*word, "" | "-" | "•"));
         words.extend(
-            all.enumerate()
-                .map(|(place, word)| (place == 0 || word.starts_with('<'), word)),
+            column_words
+                .enumerate()
+                .map(|(position, word)| (position == 0 || word.starts_with('<'), word)),
         );
     }
     // A hosts file maps each name to one of these addresses.
     if let [(_, "0.0.0.0" | "127.0.0.1"), (_, name), ..] = words[..]
         && !line.contains([',', ';', '|'])
-        && matches!(Pattern::of_word(name), Ok(Pattern::Domain(_)))
+        && matches!(Pattern::parse_word(name), Ok(Pattern::Domain(_)))
     {
         words.remove(0);
         words[0].0 = true;
@@ -99,14 +101,14 @@ fn entry(line: &str, effect: RuleEffect) -> Result<Option<Pattern>, String> {
     if let Some((_, word)) = verdicts.find(|(_, word)| contradicts(word, effect)) {
         return Err(format!("it says {word}, which is not what this list does"));
     }
-    let read = |(is_first, word): &(bool, &str)| Some((*is_first, Pattern::of_word(word).ok()?));
-    let mut found = words.iter().filter_map(read);
-    match (found.next(), found.next(), words.first()) {
+    let parse_word = |(is_first, word): &(bool, &str)| Some((*is_first, Pattern::parse_word(word).ok()?));
+    let mut patterns = words.iter().filter_map(parse_word);
+    match (patterns.next(), patterns.next(), words.first()) {
         (_, _, None) => Ok(None),
         (Some((true, pattern)), None, _) => Ok(Some(pattern)),
         (Some(_), Some(_), _) => Err("it names more than one sender: give each a line".to_owned()),
         (_, _, Some((_, first))) => {
-            let error = Pattern::of_word(first).err();
+            let error = Pattern::parse_word(first).err();
             Err(error.unwrap_or_else(|| InvalidPattern::Other(line.clone())).to_string())
         }
     }
@@ -114,20 +116,20 @@ fn entry(line: &str, effect: RuleEffect) -> Result<Option<Pattern>, String> {
 
 /// Strips a comment. A comment starts at the beginning of a line or after whitespace.
 fn without_comment(line: &str) -> &str {
-    let begins_comment = |at: &usize| {
-        let (before, rest) = line.split_at(*at);
+    let begins_comment = |offset: &usize| {
+        let (before, rest) = line.split_at(*offset);
         // A row of a spreadsheet may begin with an empty cell.
         let is_row = before.is_empty() && rest.starts_with(';') && rest[1..].contains(';') && !rest.starts_with("; ");
-        let is_apart = before.is_empty() || before.ends_with(char::is_whitespace);
-        is_apart && !is_row && (rest.starts_with(['#', ';', '!']) || rest.starts_with("//"))
+        let is_word_start = before.is_empty() || before.ends_with(char::is_whitespace);
+        is_word_start && !is_row && (rest.starts_with(['#', ';', '!']) || rest.starts_with("//"))
     };
-    let start = line.char_indices().map(|(at, _)| at).find(begins_comment);
+    let start = line.char_indices().map(|(offset, _)| offset).find(begins_comment);
     &line[..start.unwrap_or(line.len())]
 }
 
-fn is_quote(letter: char) -> bool {
+fn is_quote(character: char) -> bool {
     matches!(
-        letter,
+        character,
         '"' | '\'' | '`' | '\u{2018}'..='\u{201f}' | '{' | '}' | '[' | ']'
     )
 }
@@ -146,7 +148,7 @@ mod tests {
     use super::*;
 
     fn denied(line: &str) -> Result<String, String> {
-        entry(line, RuleEffect::Deny).map(|found| found.map(|pattern| pattern.to_string()).unwrap_or_default())
+        parse_line(line, RuleEffect::Deny).map(|found| found.map(|pattern| pattern.to_string()).unwrap_or_default())
     }
 
     #[test]
@@ -203,7 +205,7 @@ mod tests {
             let Entries { table, skipped } = read(bytes, RuleEffect::Deny).unwrap();
             assert!(table.len() == 2 && skipped.unwrap().starts_with("line 3 is left out"));
         }
-        for (text, why) in [
+        for (text, expected_error) in [
             ("<html>\n<title>Moved</title>\nexample.org\n</html>", "no list"),
             ("a.example\n0.0.0.0/1\n128.0.0.0/1", "too much of IPv4"),
             ("a.example\n.com", "nearly everybody"),
@@ -212,7 +214,7 @@ mod tests {
                 read(text.as_bytes(), RuleEffect::Allow)
                     .unwrap_err()
                     .to_string()
-                    .contains(why),
+                    .contains(expected_error),
                 "{text}"
             );
         }

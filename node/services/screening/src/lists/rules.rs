@@ -8,7 +8,8 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use cluster_directory::limits::LIST_HITS_AT_ONCE_MAX;
+use async_trait::async_trait;
+use cluster_directory::limits::LIST_HITS_BATCH_MAX;
 use cluster_directory::{CountListHits, Directory, ListRules, ListSelector, Read, RuleName, Unavailable};
 use mail_model::{AccountId, GroupId, Level};
 use node_base::replicator::NodeReplicator;
@@ -17,14 +18,14 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::Pattern;
-use super::limits::HITS_EVERY;
+use super::limits::HITS_REPORT_INTERVAL;
 use super::table::{Entry, Table};
 use crate::Screening;
 
 /// A snapshot of all lists of the directory.
 pub struct Tables {
     /// The number of changes to the lists at the time of the snapshot.
-    changes: u64,
+    change_count: u64,
     /// The table of each owner. The key `None` is the site. No table is empty.
     pub(super) by_owner: HashMap<Option<AccountId>, Table>,
 }
@@ -35,7 +36,7 @@ pub struct Rules {
     /// `None` before the first read.
     cache: watch::Sender<Option<Arc<Tables>>>,
     /// Only one task refreshes at a time, so that an older copy never replaces a newer one.
-    reading: tokio::sync::Mutex<()>,
+    refresh_lock: tokio::sync::Mutex<()>,
     /// The hits that are not reported yet.
     hits: Mutex<HashMap<RuleName, u64>>,
 }
@@ -60,20 +61,25 @@ impl Rules {
 
     /// Reads the rules again if they have changed.
     pub async fn refresh(&self, directory: &Directory) -> Result<Arc<Tables>, Unavailable> {
-        let _reading = self.reading.lock().await;
+        let _refresh_guard = self.refresh_lock.lock().await;
         let changes = match directory.level(Read::Local).await? >= Level::SCREENING {
             true => directory.list_changes(Read::Local).await?,
             false => 0,
         };
-        if let Some(cached) = self.cache.borrow().clone().filter(|cached| cached.changes == changes) {
+        if let Some(cached) = self
+            .cache
+            .borrow()
+            .clone()
+            .filter(|cached| cached.change_count == changes)
+        {
             return Ok(cached);
         }
-        let all = match changes {
+        let all_rules = match changes {
             0 => ListRules::default(),
             _ => directory.list_rules(ListSelector::All, Read::Local).await?,
         };
         let mut by_owner: HashMap<_, Table> = HashMap::new();
-        for (name, rule) in all.rules {
+        for (name, rule) in all_rules.rules {
             let (effect, expires_ms) = (rule.terms.effect, rule.terms.expires_ms);
             match name.pattern.parse() {
                 Ok(pattern) => by_owner
@@ -85,14 +91,17 @@ impl Rules {
             // Yield, because there may be a hundred thousand rules.
             tokio::task::consume_budget().await;
         }
-        let changes = all.changes;
-        let tables = Arc::new(Tables { changes, by_owner });
+        let changes = all_rules.changes;
+        let tables = Arc::new(Tables {
+            change_count: changes,
+            by_owner,
+        });
         self.cache.send_replace(Some(tables.clone()));
         Ok(tables)
     }
 
     /// Counts a hit for a rule that decided a message.
-    pub(super) fn hit(&self, owner: Option<AccountId>, pattern: &Pattern) {
+    pub(super) fn record_hit(&self, owner: Option<AccountId>, pattern: &Pattern) {
         let pattern = pattern.to_string();
         let mut hits = self.hits.lock().unwrap_or_else(PoisonError::into_inner);
         *hits.entry(RuleName { owner, pattern }).or_default() += 1;
@@ -101,7 +110,7 @@ impl Rules {
     /// Reports the hits since the last report to the directory.
     pub async fn report_hits(&self, directory: &Directory) {
         let hits = Vec::from_iter(self.hits.lock().unwrap_or_else(PoisonError::into_inner).drain());
-        for hits in hits.chunks(LIST_HITS_AT_ONCE_MAX).map(<[_]>::to_vec) {
+        for hits in hits.chunks(LIST_HITS_BATCH_MAX).map(<[_]>::to_vec) {
             if let Err(error) = directory.change(CountListHits { hits }).await {
                 return tracing::debug!(%error, "failed to report rule hits, some may not be counted");
             }
@@ -112,6 +121,7 @@ impl Rules {
 /// The worker that keeps the rule cache up to date, and reports the hits.
 pub struct RuleFollower(pub Screening, pub Directory, pub NodeReplicator);
 
+#[async_trait]
 impl Worker for RuleFollower {
     const NAME: &'static str = "lists";
 
@@ -120,18 +130,22 @@ impl Worker for RuleFollower {
         let rules = &screening.lists().rules;
         let follow = async {
             loop {
-                let (applied, began) = (replicator.applied(GroupId::SYSTEM), Instant::now());
+                let (applied, start) = (replicator.applied(GroupId::SYSTEM), Instant::now());
                 if let Err(error) = rules.refresh(directory).await {
                     tracing::debug!(%error, "failed to read the lists from the directory, will retry");
                 }
                 // Sleep as long as the refresh took, so that a script that keeps adding rules uses at most half of a CPU core.
-                sleep(began.elapsed()).await;
-                let _ = timeout(HITS_EVERY, replicator.wait_applied_beyond(GroupId::SYSTEM, applied)).await;
+                sleep(start.elapsed()).await;
+                let _ = timeout(
+                    HITS_REPORT_INTERVAL,
+                    replicator.wait_applied_beyond(GroupId::SYSTEM, applied),
+                )
+                .await;
             }
         };
         let report = async {
             loop {
-                sleep(HITS_EVERY).await;
+                sleep(HITS_REPORT_INTERVAL).await;
                 rules.report_hits(directory).await;
             }
         };

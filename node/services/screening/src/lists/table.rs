@@ -102,9 +102,9 @@ impl Table {
 
     /// Returns the rule that decides a message at time `now_ms`, in milliseconds since 1970.
     pub(super) fn decide(&self, input: &MatchInput, now_ms: u64) -> Option<(&Pattern, RuleEffect)> {
-        let by_sender = input.senders.iter().filter_map(|(pattern, is_certain)| {
-            let found = self.senders.get_key_value(pattern);
-            found.filter(|(_, entry)| *is_certain || entry.effect != RuleEffect::Allow)
+        let by_sender = input.senders.iter().filter_map(|(pattern, is_confirmed)| {
+            let rule = self.senders.get_key_value(pattern);
+            rule.filter(|(_, entry)| *is_confirmed || entry.effect != RuleEffect::Allow)
         });
         let by_field = self.fields.iter().filter(|(pattern, _)| input.has_field(pattern));
         by_sender
@@ -120,8 +120,8 @@ mod tests {
     use super::*;
 
     /// Returns the deciding rule. Rules that begin with `+` are allow rules. All rules expire at 10 ms.
-    fn decided(rules: &str, is_confirmed: bool, now_ms: u64) -> String {
-        let (mut table, mut traits) = (Table::default(), MatchInput::default());
+    fn deciding_rule(rules: &str, is_confirmed: bool, now_ms: u64) -> String {
+        let (mut table, mut input) = (Table::default(), MatchInput::default());
         for rule in rules.split('|') {
             let effect = if rule.starts_with('+') {
                 RuleEffect::Allow
@@ -134,17 +134,17 @@ mod tests {
                 Entry { effect, expires_ms },
             );
         }
-        traits.add_sender(&Address::new("Ann+news@mail.example.org").unwrap(), is_confirmed);
-        traits.add_client("::ffff:192.0.2.7".parse().unwrap());
+        input.add_sender(&Address::new("Ann+news@mail.example.org").unwrap(), is_confirmed);
+        input.add_client("::ffff:192.0.2.7".parse().unwrap());
         let header = b"SUBJECT: =?utf-8?q?Gr=C3=BC=C3=9Fe?=\r\n  aus Bonn\r\n\r\nX-Body: yes\r\n";
-        traits.add_fields(header, &Vec::from_iter(table.field_names()));
-        let found = table.decide(&traits, now_ms);
-        found.map(|(pattern, _)| pattern.to_string()).unwrap_or_default()
+        input.add_fields(header, &Vec::from_iter(table.field_names()));
+        let decision = table.decide(&input, now_ms);
+        decision.map(|(pattern, _)| pattern.to_string()).unwrap_or_default()
     }
 
     #[test]
     fn most_specific_rule_decides() {
-        for (rules, decisive) in [
+        for (rules, expected) in [
             (
                 "ample.org|bob@mail.example.org|ann@example.org|192.0.3.0/24|X-Body:|Subject: Berlin",
                 "",
@@ -154,15 +154,15 @@ mod tests {
             ("192.0.0.0/16|+192.0.2.0/24|Subject: bonn", "192.0.2.0/24"),
             ("Subject: E AUS|+Subject: aus bonn", "subject: e aus"),
         ] {
-            assert_eq!(decided(rules, true, 9), decisive, "{rules}");
-            assert_eq!(decided(rules, true, 10), "", "{rules}");
+            assert_eq!(deciding_rule(rules, true, 9), expected, "{rules}");
+            assert_eq!(deciding_rule(rules, true, 10), "", "{rules}");
         }
     }
 
     #[test]
     fn unconfirmed_sender_matches_no_allow_rule() {
         assert_eq!(
-            decided("+ann@mail.example.org|+mail.example.org|example.org", false, 0),
+            deciding_rule("+ann@mail.example.org|+mail.example.org|example.org", false, 0),
             "example.org"
         );
     }

@@ -9,54 +9,56 @@ use dkim::canonical::{Field, Form};
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::Domain;
 
-use super::limits::{ARC_SETS_MAX, KEYS_AT_ONCE};
+use super::limits::{ARC_SETS_MAX, KEY_LOOKUP_CONCURRENCY};
 use super::lookups::Lookups;
 use super::outcome::{CheckResult, Outcome};
 use super::results::statements;
 use super::signature::{BodyClaim, BodyHashes, Signature};
 
 /// The header fields of an ARC set, in the order in which a seal covers them.
-const SET: [&str; 3] = ["ARC-Authentication-Results", "ARC-Message-Signature", SEAL];
-const SEAL: &str = "ARC-Seal";
+const SET_FIELDS: [&str; 3] = ["ARC-Authentication-Results", "ARC-Message-Signature", SEAL_FIELD];
+const SEAL_FIELD: &str = "ARC-Seal";
 
 /// The result of verifying an ARC chain.
 #[derive(Clone, Debug)]
 pub(super) struct Chain {
-    pub(super) checked: CheckResult,
+    pub(super) result: CheckResult,
     /// The domain of the newest seal.
     pub(super) forwarder: Domain,
     /// Whether listed forwarders attest that the author's domain has passed DMARC. This counts only if the chain passes.
-    pub(super) is_author_claimed: bool,
+    pub(super) attests_dmarc_pass: bool,
 }
 
 /// A chain that is verified except for the body hash.
 pub(super) struct PendingChain {
     claim: Result<BodyClaim, CheckResult>,
     forwarder: Domain,
-    is_author_claimed: bool,
+    attests_dmarc_pass: bool,
 }
 
 /// Checks the chain in `header`, if its newest seal is from one of `trusted_forwarders`.
 pub(super) async fn begin(
     lookups: Lookups<'_>,
     header: &[Field<'_>],
-    listed: &[Domain],
+    trusted_forwarders: &[Domain],
     author: Option<&Domain>,
     now_s: u64,
 ) -> Option<PendingChain> {
-    let is_listed = |seal: &Signature<'_>| listed.contains(&seal.domain);
-    let seals = header.iter().filter(|field| !listed.is_empty() && field.is(SEAL));
+    let is_listed = |seal: &Signature<'_>| trusted_forwarders.contains(&seal.domain);
+    let seals = header
+        .iter()
+        .filter(|field| !trusted_forwarders.is_empty() && field.has_name(SEAL_FIELD));
     let newest = seals.take(ARC_SETS_MAX + 1).max_by_key(|field| instance(field))?;
     let forwarder = Signature::parse(*newest).filter(is_listed)?.domain;
     let sets = sets(header).unwrap_or_default();
     let newest_first = sets.iter().rev();
-    let is_author_claimed = newest_first
+    let attests_dmarc_pass = newest_first
         .take_while(|[.., seal]| Signature::parse(*seal).as_ref().is_some_and(is_listed))
         .any(|[results, ..]| author.is_some_and(|author| has_passed_dmarc(results.value, author)));
     Some(PendingChain {
         claim: verify(lookups, header, &sets, now_s).await,
         forwarder,
-        is_author_claimed,
+        attests_dmarc_pass,
     })
 }
 
@@ -68,9 +70,9 @@ impl PendingChain {
 
     pub(super) fn finish(self, hashes: &BodyHashes) -> Chain {
         Chain {
-            checked: self.claim.map_or_else(|flaw| flaw, |claim| claim.check(hashes)),
+            result: self.claim.map_or_else(|failure| failure, |claim| claim.check(hashes)),
             forwarder: self.forwarder,
-            is_author_claimed: self.is_author_claimed,
+            attests_dmarc_pass: self.attests_dmarc_pass,
         }
     }
 }
@@ -83,40 +85,43 @@ async fn verify(
     now_s: u64,
 ) -> Result<BodyClaim, CheckResult> {
     let signature = sets.last().and_then(|[_, signature, _]| Signature::parse(*signature));
-    let signature = signature.ok_or(BROKEN)?;
+    let signature = signature.ok_or(BROKEN_CHAIN)?;
     let claim = signature.verify_header(lookups, header, false, now_s).await?;
     let seals = Vec::from_iter((1..=sets.len()).map(|count| verify_seal(lookups, &sets[..count])));
-    stream::iter(seals).buffered(KEYS_AT_ONCE).try_collect::<()>().await?;
+    stream::iter(seals)
+        .buffered(KEY_LOOKUP_CONCURRENCY)
+        .try_collect::<()>()
+        .await?;
     Ok(claim)
 }
 
 /// Verifies the seal of the last of `sets`.
 async fn verify_seal(lookups: Lookups<'_>, sets: &[[Field<'_>; 3]]) -> Result<(), CheckResult> {
-    let (seal, sealed) = sets.as_flattened().split_last().ok_or(BROKEN)?;
-    let seal = Signature::parse(*seal).ok_or(BROKEN)?;
-    let before = if sets.len() == 1 { "none" } else { "pass" };
-    if seal.tag("h").is_some() || !seal.tag("cv").is_some_and(|cv| cv.eq_ignore_ascii_case(before)) {
-        return Err(BROKEN);
+    let (seal, covered_fields) = sets.as_flattened().split_last().ok_or(BROKEN_CHAIN)?;
+    let seal = Signature::parse(*seal).ok_or(BROKEN_CHAIN)?;
+    let expected_cv = if sets.len() == 1 { "none" } else { "pass" };
+    if seal.tag("h").is_some() || !seal.tag("cv").is_some_and(|cv| cv.eq_ignore_ascii_case(expected_cv)) {
+        return Err(BROKEN_CHAIN);
     }
-    seal.verify(&seal.key(lookups, false).await?, sealed, Form::Relaxed)
+    seal.verify(&seal.key(lookups, false).await?, covered_fields, Form::Relaxed)
 }
 
-const BROKEN: CheckResult = CheckResult {
+const BROKEN_CHAIN: CheckResult = CheckResult {
     outcome: Outcome::Fail,
     reason: "the chain is broken or too long",
 };
 
 /// Returns the ARC sets, oldest first, or `None` unless every instance from 1 upward has each field exactly once.
 fn sets<'a>(header: &[Field<'a>]) -> Option<Vec<[Field<'a>; 3]>> {
-    let [results, signatures, seals] = SET.map(|name| {
-        let called = header.iter().filter(|field| field.is(name));
-        let mut fields = Vec::from_iter(called.take(ARC_SETS_MAX + 1).copied());
+    let [results, signatures, seals] = SET_FIELDS.map(|name| {
+        let matching = header.iter().filter(|field| field.has_name(name));
+        let mut fields = Vec::from_iter(matching.take(ARC_SETS_MAX + 1).copied());
         fields.sort_by_cached_key(instance);
         fields
     });
-    let is_whole = |fields: &&Vec<Field<'_>>| fields.iter().map(instance).eq((1..=seals.len()).map(Some));
-    let is_chain = seals.len() <= ARC_SETS_MAX && [&results, &signatures, &seals].iter().all(is_whole);
-    let set = |at: usize| [results[at], signatures[at], seals[at]];
+    let is_complete = |fields: &&Vec<Field<'_>>| fields.iter().map(instance).eq((1..=seals.len()).map(Some));
+    let is_chain = seals.len() <= ARC_SETS_MAX && [&results, &signatures, &seals].iter().all(is_complete);
+    let set = |index: usize| [results[index], signatures[index], seals[index]];
     is_chain.then(|| (0..seals.len()).map(set).collect())
 }
 

@@ -8,16 +8,17 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 
+use async_trait::async_trait;
 use cluster_config::BlockList;
 use cluster_config::sending::is_private;
 use futures::future::join_all;
 use hickory_proto::rr::Name;
-use net::resolver::text_of;
+use net::resolver::name_to_string;
 use node_base::worker::Worker;
 use tokio::time::sleep;
 
 use super::Senders;
-use super::limits::{BLOCK_LIST_PROBE_INTERVAL, BLOCK_LIST_RETRY_INTERVAL, CLIENT_CHECKED_WITHIN};
+use super::limits::{BLOCK_LIST_PROBE_INTERVAL, BLOCK_LIST_RETRY_INTERVAL, CLIENT_CHECK_TIMEOUT};
 use super::lookups::{LookupFailed, Lookups};
 
 /// The test entries of section 5.
@@ -68,8 +69,10 @@ pub(super) async fn listing(lookups: Lookups<'_>, list: &BlockList, client: IpAd
 
 /// Returns the answer codes of the list for an address (sections 2.1 and 2.4).
 async fn codes(lookups: Lookups<'_>, list: &BlockList, address: IpAddr) -> Result<Vec<IpAddr>, LookupFailed> {
-    let reverse = text_of(&Name::from(address));
-    let digits = reverse.trim_end_matches("in-addr.arpa").trim_end_matches("ip6.arpa");
+    let reverse_name = name_to_string(&Name::from(address));
+    let digits = reverse_name
+        .trim_end_matches("in-addr.arpa")
+        .trim_end_matches("ip6.arpa");
     lookups.addresses(&format!("{digits}{}", list.zone), false).await
 }
 
@@ -94,26 +97,28 @@ async fn probe(lookups: Lookups<'_>, list: &BlockList) -> Result<Option<String>,
 /// Probes each block list, so that `holdfast status` can report a broken list.
 pub struct BlockListProbe(pub Senders);
 
+#[async_trait]
 impl Worker for BlockListProbe {
     const NAME: &'static str = "block-list-probe";
 
     async fn work(&self) {
-        join_all((0..self.0.0.lists.len()).map(|at| self.watch(at))).await;
+        join_all((0..self.0.0.lists.len()).map(|index| self.watch(index))).await;
     }
 }
 
 impl BlockListProbe {
-    async fn watch(&self, at: usize) {
+    async fn watch(&self, index: usize) {
         let site = &*self.0.0;
         loop {
-            let probed = probe(Lookups::new(&*site.dns, CLIENT_CHECKED_WITHIN), &site.lists[at]).await;
-            let fault = probed.unwrap_or_else(|LookupFailed| Some("gives no answer for its test entries".to_owned()));
-            let pause = match fault {
+            let probe_result = probe(Lookups::new(&*site.dns, CLIENT_CHECK_TIMEOUT), &site.lists[index]).await;
+            let fault =
+                probe_result.unwrap_or_else(|LookupFailed| Some("gives no answer for its test entries".to_owned()));
+            let delay = match fault {
                 Some(_) => BLOCK_LIST_RETRY_INTERVAL,
                 None => BLOCK_LIST_PROBE_INTERVAL,
             };
-            site.health.record_probe(at, fault);
-            sleep(pause).await;
+            site.health.record_probe(index, fault);
+            sleep(delay).await;
         }
     }
 }

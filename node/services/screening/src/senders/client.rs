@@ -15,14 +15,14 @@ use super::spf;
 
 /// The check results for one client and sender.
 #[derive(Clone, Debug)]
-pub(super) struct Client {
+pub(super) struct ClientChecks {
     pub(super) address: IpAddr,
     pub(super) spf: CheckResult,
-    pub(super) spf_of: SpfIdentity,
+    pub(super) spf_identity: SpfIdentity,
     /// Whether a name in the client's PTR records resolves back to its address (RFC 8601 section 3).
     pub(super) ptr: Outcome,
     /// Whether the client's HELO name resolves to its address.
-    pub(super) hello: Outcome,
+    pub(super) helo: Outcome,
     /// The result from each block list, in the order of the cluster file.
     pub(super) listings: Vec<Listing>,
 }
@@ -35,7 +35,7 @@ pub(super) enum SpfIdentity {
     Hello(Option<Domain>),
 }
 
-impl Client {
+impl ClientChecks {
     /// Runs all checks. Sends the confirmed name of the client to `name_tx` as soon as the name is known.
     pub(super) async fn check(
         lookups: Lookups<'_>,
@@ -43,7 +43,7 @@ impl Client {
         address: IpAddr,
         hello: &str,
         sender: &ReversePath,
-        named: oneshot::Sender<Option<Domain>>,
+        name_tx: oneshot::Sender<Option<Domain>>,
     ) -> Self {
         let address = address.to_canonical();
         let hello_name = Domain::new(hello).ok().filter(|name| name.as_str().contains('.'));
@@ -81,7 +81,7 @@ impl Client {
         let ptr = async {
             let (outcome, name) = ptr(lookups, address).await;
             // The receiver is gone if the message has been aborted.
-            let _ = named.send(name);
+            let _ = name_tx.send(name);
             outcome
         };
         let listings = join_all(lists.iter().map(|list| listing(lookups, list, address)));
@@ -89,16 +89,16 @@ impl Client {
         Self {
             address,
             spf,
-            spf_of,
+            spf_identity: spf_of,
             ptr,
-            hello,
+            helo: hello,
             listings,
         }
     }
 
     /// Whether the DNS has responded, and neither PTR nor HELO yields a name that resolves to the client.
     pub(super) fn is_nameless(&self) -> bool {
-        matches!(self.ptr, Outcome::Fail | Outcome::PermError) && self.hello == Outcome::Fail
+        matches!(self.ptr, Outcome::Fail | Outcome::PermError) && self.helo == Outcome::Fail
     }
 }
 
@@ -109,8 +109,8 @@ impl SpfIdentity {
     }
 }
 
-fn outcome_of(leads_back: Result<bool, LookupFailed>) -> Outcome {
-    match leads_back {
+fn outcome_of(resolves_back: Result<bool, LookupFailed>) -> Outcome {
+    match resolves_back {
         Ok(true) => Outcome::Pass,
         Ok(false) => Outcome::Fail,
         Err(LookupFailed) => Outcome::TempError,

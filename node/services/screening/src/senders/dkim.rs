@@ -5,7 +5,7 @@ use dkim::canonical::{Field, Form};
 use futures::{StreamExt, stream};
 use mail_model::Domain;
 
-use super::limits::{KEYS_AT_ONCE, SIGNATURES_MAX};
+use super::limits::{KEY_LOOKUP_CONCURRENCY, SIGNATURES_MAX};
 use super::lookups::{Lookups, is_within};
 use super::outcome::{CheckResult, Outcome};
 use super::signature::{BodyClaim, BodyHashes, MALFORMED, Signature};
@@ -13,37 +13,40 @@ use super::signature::{BodyClaim, BodyHashes, MALFORMED, Signature};
 /// The result of one signature.
 #[derive(Clone, Debug)]
 pub(super) struct SignatureResult {
-    pub(super) checked: CheckResult,
+    pub(super) result: CheckResult,
     /// The domain and the selector; `None` if the field does not specify them.
-    pub(super) by: Option<(Domain, Domain)>,
+    pub(super) signer: Option<(Domain, Domain)>,
 }
 
 /// A signature that has been verified against the header, but not yet against the body.
 pub(super) struct PendingSignature {
     claim: Result<BodyClaim, CheckResult>,
-    by: Option<(Domain, Domain)>,
+    signer: Option<(Domain, Domain)>,
 }
 
 /// Verifies the first [`SIGNATURES_MAX`] signatures against the header.
 pub(super) async fn begin(lookups: Lookups<'_>, header: &[Field<'_>], now_s: u64) -> Vec<PendingSignature> {
-    let fields = header.iter().filter(|field| field.is("DKIM-Signature"));
-    let begin = |field| PendingSignature::of(lookups, field, header, now_s);
+    let fields = header.iter().filter(|field| field.has_name("DKIM-Signature"));
+    let begin = |field| PendingSignature::verify_header(lookups, field, header, now_s);
     let checks = Vec::from_iter(fields.take(SIGNATURES_MAX).copied().map(begin));
-    stream::iter(checks).buffer_unordered(KEYS_AT_ONCE).collect().await
+    stream::iter(checks)
+        .buffer_unordered(KEY_LOOKUP_CONCURRENCY)
+        .collect()
+        .await
 }
 
 impl PendingSignature {
-    async fn of(lookups: Lookups<'_>, field: Field<'_>, header: &[Field<'_>], now_s: u64) -> Self {
+    async fn verify_header(lookups: Lookups<'_>, field: Field<'_>, header: &[Field<'_>], now_s: u64) -> Self {
         let Some(signature) = Signature::parse(field) else {
             let claim = Err(MALFORMED);
-            return Self { claim, by: None };
+            return Self { claim, signer: None };
         };
-        let claim = match is_of_subdomain(&signature) {
+        let claim = match has_subdomain_identity(&signature) {
             Ok(is_of_subdomain) => signature.verify_header(lookups, header, is_of_subdomain, now_s).await,
-            Err(flaw) => Err(flaw),
+            Err(failure) => Err(failure),
         };
-        let by = Some((signature.domain, signature.selector));
-        Self { claim, by }
+        let signer = Some((signature.domain, signature.selector));
+        Self { claim, signer }
     }
 
     /// Returns the canonicalization in which the body hash is needed, or `None` if the signature has already failed.
@@ -52,31 +55,36 @@ impl PendingSignature {
     }
 
     pub(super) fn finish(self, hashes: &BodyHashes) -> SignatureResult {
-        let checked = self.claim.map_or_else(|flaw| flaw, |claim| claim.check(hashes));
-        SignatureResult { checked, by: self.by }
+        let result = self.claim.map_or_else(|failure| failure, |claim| claim.check(hashes));
+        SignatureResult {
+            result,
+            signer: self.signer,
+        }
     }
 }
 
 impl SignatureResult {
     /// Returns the signing domain if the signature's result is `outcome`.
     pub(super) fn domain_if(&self, outcome: Outcome) -> Option<&Domain> {
-        let (domain, _) = self.by.as_ref()?;
-        (self.checked.outcome == outcome).then_some(domain)
+        let (domain, _) = self.signer.as_ref()?;
+        (self.result.outcome == outcome).then_some(domain)
     }
 }
 
 /// Checks the tags `v=` and `i=`, which have a different meaning in ARC. Returns whether the identity is in a subdomain of the
 /// signing domain.
-fn is_of_subdomain(signature: &Signature<'_>) -> Result<bool, CheckResult> {
+fn has_subdomain_identity(signature: &Signature<'_>) -> Result<bool, CheckResult> {
     if signature.tag("v").as_deref() != Some("1") {
         return Err(MALFORMED);
     }
     let Some(identity) = signature.tag("i") else {
         return Ok(false);
     };
-    let domain = identity.rsplit_once('@').and_then(|(_, it)| Domain::new(it).ok());
+    let domain = identity
+        .rsplit_once('@')
+        .and_then(|(_, domain_text)| Domain::new(domain_text).ok());
     match domain.filter(|domain| is_within(domain.as_str(), signature.domain.as_str())) {
         Some(domain) => Ok(domain != signature.domain),
-        None => Err(Outcome::PermError.because("its identity is of another domain")),
+        None => Err(Outcome::PermError.with_reason("its identity is of another domain")),
     }
 }

@@ -27,7 +27,7 @@ pub(super) enum Policy {
 /// The DMARC result for a message.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Dmarc {
-    pub(super) checked: CheckResult,
+    pub(super) result: CheckResult,
     /// The policy; also [`Policy::None`] if the policy is unknown.
     pub(super) policy: Policy,
 }
@@ -48,13 +48,13 @@ pub(super) enum Method {
 
 pub(super) async fn check(lookups: Lookups<'_>, author: &Domain, identifiers: &[Identifier<'_>]) -> Dmarc {
     let cache = BTreeMap::new();
-    let mut tree = Tree { lookups, cache };
-    let (checked, policy) = match tree.policy_for(author.as_str()).await {
+    let mut tree = RecordCache { lookups, cache };
+    let (result, policy) = match tree.policy_for(author.as_str()).await {
         Ok(Some((record, policy))) => (tree.alignment(author, record, identifiers).await, policy),
         Ok(None) => (Outcome::None.into(), Policy::None),
-        Err(unknown) => (unknown.into(), Policy::None),
+        Err(failure) => (failure.into(), Policy::None),
     };
-    Dmarc { checked, policy }
+    Dmarc { result, policy }
 }
 
 impl Policy {
@@ -66,13 +66,13 @@ impl Policy {
         }
     }
 
-    fn named(name: &str) -> Option<Self> {
+    fn from_name(name: &str) -> Option<Self> {
         let all = [Self::None, Self::Quarantine, Self::Reject];
         all.into_iter().find(|policy| policy.name() == name)
     }
 
     /// Returns the policy that applies while a domain has this policy in test mode.
-    fn milder(self) -> Self {
+    fn in_test_mode(self) -> Self {
         match self {
             Self::Reject => Self::Quarantine,
             Self::Quarantine | Self::None => Self::None,
@@ -99,34 +99,38 @@ impl Record {
             return None;
         };
         let text = text.to_ascii_lowercase();
-        let is = |name, value: &str| tag(&text, name).is_some_and(|found| found == value);
-        let policy = |name, default| tag(&text, name).map_or(default, |value| Policy::named(&value));
-        let own = policy("p", None);
-        let below = policy("sp", own);
-        let stated = own.zip(below).zip(policy("np", below));
+        let tag_equals = |name, value: &str| tag(&text, name).is_some_and(|found| found == value);
+        let policy = |name, default| tag(&text, name).map_or(default, |value| Policy::from_name(&value));
+        let domain_policy = policy("p", None);
+        let subdomain_policy = policy("sp", domain_policy);
+        let declared = domain_policy.zip(subdomain_policy).zip(policy("np", subdomain_policy));
         let has_reports = tag(&text, "rua").is_some_and(|uris| uris.contains("mailto:"));
         // Under RFC 7489, `pct=0` was the way to test a policy.
-        let is_test = is("t", "y") || is("pct", "0");
+        let is_test = tag_equals("t", "y") || tag_equals("pct", "0");
         Some(Self {
-            policies: match stated {
-                Some(((own, below), absent)) if is_test => Some([own, below, absent].map(Policy::milder)),
-                Some(((own, below), absent)) => Some([own, below, absent]),
+            policies: match declared {
+                Some(((domain_policy, subdomain_policy), nonexistent_policy)) if is_test => {
+                    Some([domain_policy, subdomain_policy, nonexistent_policy].map(Policy::in_test_mode))
+                }
+                Some(((domain_policy, subdomain_policy), nonexistent_policy)) => {
+                    Some([domain_policy, subdomain_policy, nonexistent_policy])
+                }
                 None => has_reports.then_some([Policy::None; 3]),
             },
-            is_public_suffix: (is("psd", "y") || is("psd", "n")).then(|| is("psd", "y")),
-            is_spf_strict: is("aspf", "s"),
-            is_dkim_strict: is("adkim", "s"),
+            is_public_suffix: (tag_equals("psd", "y") || tag_equals("psd", "n")).then(|| tag_equals("psd", "y")),
+            is_spf_strict: tag_equals("aspf", "s"),
+            is_dkim_strict: tag_equals("adkim", "s"),
         })
     }
 }
 
 /// A cache of the DMARC records that one message has needed.
-struct Tree<'a> {
+struct RecordCache<'a> {
     lookups: Lookups<'a>,
     cache: BTreeMap<&'a str, Result<Option<Record>, LookupFailed>>,
 }
 
-impl<'a> Tree<'a> {
+impl<'a> RecordCache<'a> {
     async fn record(&mut self, name: &'a str) -> Result<Option<Record>, LookupFailed> {
         if let Some(cache) = self.cache.get(name) {
             return *cache;
@@ -143,13 +147,13 @@ impl<'a> Tree<'a> {
 
     /// Returns the last record that the tree walk from `domain` finds, with its name (section 4.10). A DNS failure above a record
     /// ends the walk at that record, because a broken top-level domain must not disable the policies below it.
-    async fn top(&mut self, domain: &'a str) -> Result<Option<(&'a str, Record)>, LookupFailed> {
+    async fn topmost_record(&mut self, domain: &'a str) -> Result<Option<(&'a str, Record)>, LookupFailed> {
         let mut top = None;
         for name in walk(domain) {
             let record = match self.record(name).await {
                 Ok(Some(record)) => record,
                 Ok(None) => continue,
-                Err(unknown) if top.is_none() => return Err(unknown),
+                Err(failure) if top.is_none() => return Err(failure),
                 Err(LookupFailed) => break,
             };
             top = Some((name, record));
@@ -162,10 +166,10 @@ impl<'a> Tree<'a> {
 
     /// Returns the organizational domain of `domain` (section 4.10.2).
     async fn organization(&mut self, domain: &'a str) -> Result<&'a str, LookupFailed> {
-        Ok(match self.top(domain).await? {
+        Ok(match self.topmost_record(domain).await? {
             Some((suffix, record)) if record.is_public_suffix == Some(true) => {
-                let below = upwards(domain).take_while(|name| *name != suffix);
-                below.last().unwrap_or(domain)
+                let subdomains = ancestors(domain).take_while(|name| *name != suffix);
+                subdomains.last().unwrap_or(domain)
             }
             Some((name, _)) => name,
             None => domain,
@@ -176,31 +180,41 @@ impl<'a> Tree<'a> {
     /// (section 4.10.1).
     async fn policy_for(&mut self, author: &'a str) -> Result<Option<(Record, Policy)>, LookupFailed> {
         if let Some(record) = self.record(author).await? {
-            return Ok(record.policies.map(|[own, ..]| (record, own)));
+            return Ok(record.policies.map(|[domain_policy, ..]| (record, domain_policy)));
         }
-        let Some((_, top)) = self.top(author).await? else {
+        let Some((_, top)) = self.topmost_record(author).await? else {
             return Ok(None);
         };
         let organization = self.organization(author).await?;
         let record = self.record(organization).await?.unwrap_or(top);
-        let Some([_, below, absent]) = record.policies else {
+        let Some([_, subdomain_policy, nonexistent_policy]) = record.policies else {
             return Ok(None);
         };
-        let is_absent = below != absent
+        let is_nonexistent = subdomain_policy != nonexistent_policy
             && self
                 .lookups
-                .ask(author, RecordType::A)
+                .query(author, RecordType::A)
                 .await
-                .is_ok_and(|it| !it.name_exists);
-        Ok(Some((record, if is_absent { absent } else { below })))
+                .is_ok_and(|answer| !answer.name_exists);
+        Ok(Some((
+            record,
+            if is_nonexistent {
+                nonexistent_policy
+            } else {
+                subdomain_policy
+            },
+        )))
     }
 
     async fn alignment(&mut self, author: &'a Domain, record: Record, identifiers: &[Identifier<'a>]) -> CheckResult {
         // The common case needs no tree walk.
-        if identifiers.iter().any(|it| it.is_confirmed && it.domain == author) {
+        if identifiers
+            .iter()
+            .any(|candidate| candidate.is_confirmed && candidate.domain == author)
+        {
             return Outcome::Pass.into();
         }
-        let mut checked = Outcome::Fail.into();
+        let mut result = Outcome::Fail.into();
         for identifier in identifiers {
             let is_strict = match identifier.method {
                 Method::Spf => record.is_spf_strict,
@@ -211,11 +225,11 @@ impl<'a> Tree<'a> {
                 .await
             {
                 Ok(true) if identifier.is_confirmed => return Outcome::Pass.into(),
-                Ok(true) | Err(LookupFailed) => checked = LookupFailed.into(),
+                Ok(true) | Err(LookupFailed) => result = LookupFailed.into(),
                 Ok(false) => {}
             }
         }
-        checked
+        result
     }
 
     async fn is_aligned(&mut self, domain: &'a str, author: &'a str, is_strict: bool) -> Result<bool, LookupFailed> {
@@ -228,14 +242,19 @@ impl<'a> Tree<'a> {
                 return Ok(true);
             }
             // A failure may have ended the walk before it reached the author's organization.
-            let is_cut = upwards(domain).any(|name| is_within(name, organization) && self.has_failed(name));
-            return if is_cut { Err(LookupFailed) } else { Ok(false) };
+            let is_walk_incomplete =
+                ancestors(domain).any(|name| is_within(name, organization) && self.has_failed(name));
+            return if is_walk_incomplete {
+                Err(LookupFailed)
+            } else {
+                Ok(false)
+            };
         }
         // A record that the walk failed to fetch might put both domains into one organization. A record of a top-level domain
         // would not.
-        let is_open = upwards(organization).any(|name| name.contains('.') && self.has_failed(name));
-        let is_related = upwards(organization).any(|name| name.contains('.') && is_within(domain, name));
-        if is_open && is_related {
+        let has_failed_lookup = ancestors(organization).any(|name| name.contains('.') && self.has_failed(name));
+        let is_related = ancestors(organization).any(|name| name.contains('.') && is_within(domain, name));
+        if has_failed_lookup && is_related {
             Err(LookupFailed)
         } else {
             Ok(false)
@@ -244,12 +263,12 @@ impl<'a> Tree<'a> {
 }
 
 /// Returns `domain` and every name above it.
-fn upwards(domain: &str) -> impl Iterator<Item = &str> {
+fn ancestors(domain: &str) -> impl Iterator<Item = &str> {
     successors(Some(domain), |name| Some(name.split_once('.')?.1))
 }
 
 /// Returns the names that a tree walk queries: eight at most.
 fn walk(domain: &str) -> Vec<&str> {
     let is_visited = |name: &&str| *name == domain || name.split('.').count() <= DMARC_LABELS_MAX;
-    upwards(domain).filter(is_visited).collect()
+    ancestors(domain).filter(is_visited).collect()
 }

@@ -8,10 +8,10 @@ use mail_model::{Address, Domain};
 use node_base::clock::now_ms;
 
 use super::arc::{self, Chain};
-use super::client::Client;
+use super::client::ClientChecks;
 use super::dkim::{self, SignatureResult};
 use super::dmarc::{self, Dmarc, Identifier, Method, Policy};
-use super::limits::RECORDS_FOUND_WITHIN;
+use super::limits::RECORD_LOOKUP_TIMEOUT;
 use super::lookups::{Dns, Lookups};
 use super::outcome::{CheckResult, Outcome};
 use super::signature::{BodyHashes, SECOND_SUBJECT};
@@ -21,7 +21,7 @@ use crate::Content;
 #[derive(Clone, Debug)]
 pub(super) struct Evidence {
     /// `None` if the client is not the sender's own host.
-    pub(super) client: Option<Client>,
+    pub(super) client: Option<ClientChecks>,
     pub(super) author: Author,
     /// The DKIM results. Signatures that pass come first.
     pub(super) signatures: Vec<SignatureResult>,
@@ -42,11 +42,11 @@ pub(super) enum Author {
 }
 
 impl Author {
-    fn of(content: &Content, header: &[Field<'_>]) -> Self {
-        if content.is_header_cut() {
+    fn from_header(content: &Content, header: &[Field<'_>]) -> Self {
+        if content.is_header_truncated() {
             return Self::Unclear("the header is too large");
         }
-        let from = match Vec::from_iter(header.iter().filter(|field| field.is("From")))[..] {
+        let from = match Vec::from_iter(header.iter().filter(|field| field.has_name("From")))[..] {
             [] => return Self::Nobody,
             [from] => from,
             _ => return Self::Unclear("there are several From fields"),
@@ -61,7 +61,7 @@ impl Author {
         }
         match &Vec::from_iter(authors.into_iter().filter_map(readable))[..] {
             [] => Self::Unclear("From is malformed"),
-            [first, others @ ..] if others.iter().all(|it| it.domain() == first.domain()) => {
+            [first, others @ ..] if others.iter().all(|other| other.domain() == first.domain()) => {
                 Self::Address(first.clone())
             }
             _ => Self::Unclear("From has several domains"),
@@ -85,15 +85,18 @@ impl Evidence {
     pub(super) async fn gather(
         dns: &dyn Dns,
         forwarders: &[Domain],
-        client: impl Future<Output = Option<Client>>,
+        client: impl Future<Output = Option<ClientChecks>>,
         content: &Content,
     ) -> Self {
         let header = fields(content.header());
-        let author = Author::of(content, &header);
-        let signed = signatures(dns, forwarders, &author, &header, content);
-        let (client, (signatures, chain)) = join(client, signed).await;
+        let author = Author::from_header(content, &header);
+        let signature_checks = signatures(dns, forwarders, &author, &header, content);
+        let (client, (signatures, chain)) = join(client, signature_checks).await;
         // As with a second From field, a second Subject would show the reader something that the domain has not signed.
-        let author = match signatures.iter().any(|signed| signed.checked == SECOND_SUBJECT) {
+        let author = match signatures
+            .iter()
+            .any(|signature_checks| signature_checks.result == SECOND_SUBJECT)
+        {
             true => Author::Unclear(SECOND_SUBJECT.reason),
             false => author,
         };
@@ -110,19 +113,19 @@ impl Evidence {
     /// Whether a signature of exactly this domain passes.
     pub(super) fn is_signed_by(&self, domain: &Domain) -> bool {
         let mut signatures = self.signatures.iter();
-        signatures.any(|signed| signed.domain_if(Outcome::Pass) == Some(domain))
+        signatures.any(|signature| signature.domain_if(Outcome::Pass) == Some(domain))
     }
 
     /// Returns the SPF result, if SPF was checked for exactly this domain.
-    pub(super) fn spf_of(&self, domain: &Domain) -> Option<Outcome> {
+    pub(super) fn spf_outcome_for(&self, domain: &Domain) -> Option<Outcome> {
         let client = self.client.as_ref()?;
-        (client.spf_of.domain() == Some(domain)).then_some(client.spf.outcome)
+        (client.spf_identity.domain() == Some(domain)).then_some(client.spf.outcome)
     }
 
     /// Returns the listed forwarder that attests a DMARC pass, if its chain has this result.
     pub(super) fn attesting_forwarder(&self, outcome: Outcome) -> Option<&Domain> {
         let chain = self.chain.as_ref()?;
-        (chain.is_author_claimed && chain.checked.outcome == outcome).then_some(&chain.forwarder)
+        (chain.attests_dmarc_pass && chain.result.outcome == outcome).then_some(&chain.forwarder)
     }
 }
 
@@ -133,22 +136,22 @@ async fn signatures(
     header: &[Field<'_>],
     content: &Content,
 ) -> (Vec<SignatureResult>, Option<Chain>) {
-    if content.is_header_cut() {
+    if content.is_header_truncated() {
         return (Vec::new(), None);
     }
-    let (lookups, now_s) = (Lookups::new(dns, RECORDS_FOUND_WITHIN), now_ms() / 1_000);
+    let (lookups, now_s) = (Lookups::new(dns, RECORD_LOOKUP_TIMEOUT), now_ms() / 1_000);
     let chain = arc::begin(lookups, header, forwarders, author.domain(), now_s);
-    let (begun, chain) = join(dkim::begin(lookups, header, now_s), chain).await;
+    let (pending, chain) = join(dkim::begin(lookups, header, now_s), chain).await;
     let is_needed = |form: &Form| {
-        begun.iter().any(|it| it.form() == Some(*form)) || chain.iter().any(|it| it.form() == Some(*form))
+        pending.iter().any(|check| check.form() == Some(*form)) || chain.iter().any(|check| check.form() == Some(*form))
     };
     let forms = Vec::from_iter([Form::Simple, Form::Relaxed].into_iter().filter(is_needed));
     let hashes = body_hashes(content, forms).await.unwrap_or_else(|error| {
         tracing::warn!(%error, "failed to reread a message to verify its signatures");
         BodyHashes::new()
     });
-    let mut signatures = Vec::from_iter(begun.into_iter().map(|begun| begun.finish(&hashes)));
-    signatures.sort_by_cached_key(|signed| (signed.checked.outcome != Outcome::Pass, signed.by.clone()));
+    let mut signatures = Vec::from_iter(pending.into_iter().map(|pending| pending.finish(&hashes)));
+    signatures.sort_by_cached_key(|signature| (signature.result.outcome != Outcome::Pass, signature.signer.clone()));
     (signatures, chain.map(|chain| chain.finish(&hashes)))
 }
 
@@ -165,19 +168,20 @@ async fn body_hashes(content: &Content, forms: Vec<Form>) -> std::io::Result<Bod
     Ok(bodies.into_iter().map(|(form, body)| (form, body.finish())).collect())
 }
 
-async fn dmarc(dns: &dyn Dns, author: &Author, client: Option<&Client>, signatures: &[SignatureResult]) -> Dmarc {
-    let without_policy = |checked: CheckResult| Dmarc {
-        checked,
+async fn dmarc(dns: &dyn Dns, author: &Author, client: Option<&ClientChecks>, signatures: &[SignatureResult]) -> Dmarc {
+    let without_policy = |result: CheckResult| Dmarc {
+        result,
         policy: Policy::None,
     };
     let author = match author {
         Author::Address(address) => address.domain(),
-        Author::Nobody => return without_policy(Outcome::None.because("From has no domain")),
-        Author::Unclear(reason) => return without_policy(Outcome::PermError.because(reason)),
+        Author::Nobody => return without_policy(Outcome::None.with_reason("From has no domain")),
+        Author::Unclear(reason) => return without_policy(Outcome::PermError.with_reason(reason)),
     };
-    let spf = client.and_then(|client| Some((client.spf_of.domain()?, Method::Spf, client.spf.outcome)));
+    let spf = client.and_then(|client| Some((client.spf_identity.domain()?, Method::Spf, client.spf.outcome)));
     let dkim = signatures.iter();
-    let dkim = dkim.filter_map(|signed| Some((&signed.by.as_ref()?.0, Method::Dkim, signed.checked.outcome)));
+    let dkim =
+        dkim.filter_map(|signature| Some((&signature.signer.as_ref()?.0, Method::Dkim, signature.result.outcome)));
     let identifiers = Vec::from_iter(dkim.chain(spf).filter_map(|(domain, method, outcome)| {
         matches!(outcome, Outcome::Pass | Outcome::TempError).then_some(Identifier {
             domain,
@@ -185,11 +189,11 @@ async fn dmarc(dns: &dyn Dns, author: &Author, client: Option<&Client>, signatur
             is_confirmed: outcome == Outcome::Pass,
         })
     }));
-    let dmarc = dmarc::check(Lookups::new(dns, RECORDS_FOUND_WITHIN), author, &identifiers).await;
+    let dmarc = dmarc::check(Lookups::new(dns, RECORD_LOOKUP_TIMEOUT), author, &identifiers).await;
     // Behind a relay no policy applies, because SPF might have passed for the original client.
-    match (client, dmarc.checked.outcome) {
-        (None, Outcome::Fail) => without_policy(Outcome::None.because("SPF cannot be checked behind a relay")),
-        (None, Outcome::TempError) => without_policy(dmarc.checked),
+    match (client, dmarc.result.outcome) {
+        (None, Outcome::Fail) => without_policy(Outcome::None.with_reason("SPF cannot be checked behind a relay")),
+        (None, Outcome::TempError) => without_policy(dmarc.result),
         _ => dmarc,
     }
 }

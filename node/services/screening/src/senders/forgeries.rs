@@ -11,7 +11,7 @@ use dkim::canonical::{CRLF, is_blank};
 use mail_message::decode_text;
 use mail_model::Domain;
 
-use super::limits::RESULTS_NAMED_WITHIN_BYTES;
+use super::limits::RESULTS_LOOKAHEAD_BYTES;
 use super::results::{NAME, statements};
 
 /// A streaming filter that removes forged Authentication-Results fields.
@@ -62,9 +62,9 @@ impl ForgedResultsFilter {
                     .position(|byte| *byte == b'\n')
                     .map_or(rest.len(), |end| end + 1)
             };
-            let (piece, later) = rest.split_at(match self.state {
+            let (piece, remaining) = rest.split_at(match self.state {
                 FilterState::Body => rest.len(),
-                FilterState::Undecided => line_bytes().min(RESULTS_NAMED_WITHIN_BYTES - self.buffered.len()),
+                FilterState::Undecided => line_bytes().min(RESULTS_LOOKAHEAD_BYTES - self.buffered.len()),
                 FilterState::Kept | FilterState::Removed => line_bytes(),
             });
             match self.state {
@@ -72,11 +72,11 @@ impl ForgedResultsFilter {
                 FilterState::Kept | FilterState::Body => output.extend_from_slice(piece),
                 FilterState::Removed => {}
             }
-            if self.buffered.len() == RESULTS_NAMED_WITHIN_BYTES {
+            if self.buffered.len() == RESULTS_LOOKAHEAD_BYTES {
                 self.decide(&mut output);
             }
             self.is_line_start = piece.ends_with(b"\n");
-            rest = later;
+            rest = remaining;
         }
         Cow::Owned(output)
     }
@@ -109,15 +109,15 @@ impl ForgedResultsFilter {
         if !name.trim_ascii().eq_ignore_ascii_case(NAME.as_bytes()) {
             return false;
         }
-        let is_cut = self.buffered.len() == RESULTS_NAMED_WITHIN_BYTES;
+        let is_truncated = self.buffered.len() == RESULTS_LOOKAHEAD_BYTES;
         // Some programs decode a field before they read it.
         [value, decode_text(value).as_bytes()].into_iter().any(|value| {
             let statements = statements(value);
             let first = statements.iter().flatten().next();
-            let is_named = statements.iter().rev().skip(1).any(|words| !words.is_empty());
+            let has_complete_name = statements.iter().rev().skip(1).any(|words| !words.is_empty());
             // OpenDKIM appends a slash and the transaction id to the name.
             let name = first.and_then(|word| Domain::new(word.split('/').next()?.trim()).ok());
-            name.as_ref() == Some(&self.our_name) || is_cut && !is_named
+            name.as_ref() == Some(&self.our_name) || is_truncated && !has_complete_name
         })
     }
 }

@@ -13,7 +13,7 @@ use cluster_config::{BlockAction, BlockList};
 use mail_model::{Domain, ReversePath};
 
 use super::block_list::Listing;
-use super::client::Client;
+use super::client::ClientChecks;
 use super::dmarc::Policy;
 use super::evidence::{Author, Evidence};
 use super::outcome::Outcome;
@@ -21,9 +21,15 @@ use super::{Identity, results};
 use crate::{Action, Finding, Ground, Scope, field};
 
 pub(super) fn identity(evidence: &Evidence, sender: &ReversePath) -> Identity {
-    let is_confirmed = |domain| evidence.is_signed_by(domain) || evidence.spf_of(domain) == Some(Outcome::Pass);
+    let is_confirmed =
+        |domain| evidence.is_signed_by(domain) || evidence.spf_outcome_for(domain) == Some(Outcome::Pass);
     // Anybody can replay a signed message with any sender address of its domain.
-    let is_disowned = |domain| matches!(evidence.spf_of(domain), Some(Outcome::Fail | Outcome::SoftFail));
+    let is_denied_by_spf = |domain| {
+        matches!(
+            evidence.spf_outcome_for(domain),
+            Some(Outcome::Fail | Outcome::SoftFail)
+        )
+    };
     let sender = match sender {
         ReversePath::Mailbox(sender) => sender.address(),
         ReversePath::Null => None,
@@ -31,16 +37,16 @@ pub(super) fn identity(evidence: &Evidence, sender: &ReversePath) -> Identity {
     let sender = sender.as_ref().map(mail_model::Address::domain);
     Identity {
         author: evidence.author.address().cloned(),
-        is_author_confirmed: evidence.dmarc.checked.outcome == Outcome::Pass
+        is_author_confirmed: evidence.dmarc.result.outcome == Outcome::Pass
             || evidence.attesting_forwarder(Outcome::Pass).is_some()
             || evidence.author.domain().is_some_and(is_confirmed),
-        is_sender_confirmed: sender.is_some_and(|domain| is_confirmed(domain) && !is_disowned(domain)),
+        is_sender_confirmed: sender.is_some_and(|domain| is_confirmed(domain) && !is_denied_by_spf(domain)),
     }
 }
 
 /// Returns the finding about the sender, and a finding about the sender's host if that host is known.
 pub(super) fn findings(evidence: &Evidence, our_name: &Domain, lists: &[BlockList]) -> Vec<Finding> {
-    let (action, reason) = by_dmarc(evidence);
+    let (action, reason) = dmarc_action(evidence);
     let sender = Finding {
         step: "sender".to_owned(),
         action,
@@ -49,17 +55,17 @@ pub(super) fn findings(evidence: &Evidence, our_name: &Domain, lists: &[BlockLis
         fields: results::field(our_name, evidence),
         scope: Scope::All,
     };
-    let client = evidence.client.iter().map(|client| of_client(client, lists));
+    let client = evidence.client.iter().map(|client| client_finding(client, lists));
     [sender].into_iter().chain(client).collect()
 }
 
-fn by_dmarc(evidence: &Evidence) -> (Action, String) {
+fn dmarc_action(evidence: &Evidence) -> (Action, String) {
     let author = match &evidence.author {
         Author::Address(address) => address.domain(),
         Author::Nobody => return (Action::Pass, String::new()),
         Author::Unclear(reason) => return (Action::Junk, (*reason).to_owned()),
     };
-    let (outcome, policy) = (evidence.dmarc.checked.outcome, evidence.dmarc.policy);
+    let (outcome, policy) = (evidence.dmarc.result.outcome, evidence.dmarc.policy);
     let result = format!("dmarc={} for {author}", outcome.name());
     if outcome == Outcome::Pass || policy == Policy::None {
         return (Action::Pass, result);
@@ -82,7 +88,7 @@ fn by_dmarc(evidence: &Evidence) -> (Action, String) {
 
 /// Returns a reason to suspect the client. Mailing lists and forwarders break DMARC too, but their hosts have a name and are in
 /// no block list.
-fn suspicion(client: &Client) -> Option<&'static str> {
+fn suspicion(client: &ClientChecks) -> Option<&'static str> {
     if client.listings.iter().any(|listing| matches!(listing, Listing::Hit(_))) {
         return Some("the client is in a block list");
     }
@@ -91,28 +97,28 @@ fn suspicion(client: &Client) -> Option<&'static str> {
         .then_some("neither PTR nor HELO leads to the client")
 }
 
-fn of_client(client: &Client, lists: &[BlockList]) -> Finding {
+fn client_finding(client: &ClientChecks, lists: &[BlockList]) -> Finding {
     let mut action = Action::Pass;
-    let mut signs = vec![
+    let mut signals = vec![
         format!("ptr={}", client.ptr.name()),
-        format!("helo={}", client.hello.name()),
+        format!("helo={}", client.helo.name()),
     ];
     for (list, listing) in lists.iter().zip(&client.listings) {
         match listing {
             Listing::Miss => {}
             Listing::Hit(code) => {
-                signs.push(format!("listed in {} ({code})", list.name));
+                signals.push(format!("listed in {} ({code})", list.name));
                 action = action.max(match list.action {
                     BlockAction::Signal => Action::Pass,
                     BlockAction::Junk => Action::Junk,
                     BlockAction::Refuse => Action::Refuse,
                 });
             }
-            Listing::Error(Some(code)) => signs.push(format!("error of {} ({code})", list.name)),
-            Listing::Error(None) => signs.push(format!("error of {} (no answer)", list.name)),
+            Listing::Error(Some(code)) => signals.push(format!("error of {} ({code})", list.name)),
+            Listing::Error(None) => signals.push(format!("error of {} (no answer)", list.name)),
         }
     }
-    let reason = signs.join(", ");
+    let reason = signals.join(", ");
     Finding {
         step: "client".to_owned(),
         action,

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use hickory_proto::rr::{Name, RData, RecordType};
-use net::resolver::{Answer, LookupError, Resolver, text_of};
+use net::resolver::{Answer, LookupError, Resolver, name_to_string};
 use tokio::time::{Instant, timeout_at};
 
 /// The source of DNS answers: the resolver, or a test zone.
@@ -39,7 +39,7 @@ impl<'a> Lookups<'a> {
         Self { dns, deadline }
     }
 
-    pub(super) async fn ask(self, name: &str, kind: RecordType) -> Result<Answer, LookupFailed> {
+    pub(super) async fn query(self, name: &str, kind: RecordType) -> Result<Answer, LookupFailed> {
         if Instant::now() >= self.deadline {
             return Err(LookupFailed);
         }
@@ -52,23 +52,27 @@ impl<'a> Lookups<'a> {
     }
 
     pub(super) async fn texts(self, name: &str) -> Result<Vec<String>, LookupFailed> {
-        Ok(self.ask(name, RecordType::TXT).await?.texts().collect())
+        Ok(self.query(name, RecordType::TXT).await?.texts().collect())
     }
 
     /// Returns the A records of `name`, or with `is_ipv6` its AAAA records.
     pub(super) async fn addresses(self, name: &str, is_ipv6: bool) -> Result<Vec<IpAddr>, LookupFailed> {
         let kind = if is_ipv6 { RecordType::AAAA } else { RecordType::A };
-        Ok(self.ask(name, kind).await?.addresses().collect())
+        Ok(self.query(name, kind).await?.addresses().collect())
     }
 
     /// Returns the hosts in the MX records of `name`.
     pub(super) async fn exchanges(self, name: &str) -> Result<Vec<String>, LookupFailed> {
-        Ok(hosts(&self.ask(name, RecordType::MX).await?))
+        Ok(hosts(&self.query(name, RecordType::MX).await?))
     }
 
     /// Returns the names in the PTR records of `client`. The owner of an address can claim any name.
     pub(super) async fn claimed_names(self, client: IpAddr) -> Result<Vec<String>, LookupFailed> {
-        Ok(hosts(&self.ask(&text_of(&Name::from(client)), RecordType::PTR).await?))
+        Ok(hosts(
+            &self
+                .query(&name_to_string(&Name::from(client)), RecordType::PTR)
+                .await?,
+        ))
     }
 
     /// Whether `client` is among the addresses of `name`.
@@ -79,8 +83,8 @@ impl<'a> Lookups<'a> {
 
 fn hosts(answer: &Answer) -> Vec<String> {
     let host = |record: &RData| match record {
-        RData::MX(record) => Some(text_of(&record.exchange)),
-        RData::PTR(name) => Some(text_of(name)),
+        RData::MX(record) => Some(name_to_string(&record.exchange)),
+        RData::PTR(name) => Some(name_to_string(name)),
         _ => None,
     };
     answer.records.iter().filter_map(host).collect()
@@ -88,6 +92,6 @@ fn hosts(answer: &Answer) -> Vec<String> {
 
 /// Whether `name` is `domain` or a subdomain of it. Both are in lower case, without a final dot.
 pub(super) fn is_within(name: &str, domain: &str) -> bool {
-    let before = name.strip_suffix(domain);
-    before.is_some_and(|before| before.is_empty() || before.ends_with('.'))
+    let prefix = name.strip_suffix(domain);
+    prefix.is_some_and(|prefix| prefix.is_empty() || prefix.ends_with('.'))
 }

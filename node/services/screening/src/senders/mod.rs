@@ -43,19 +43,19 @@ use tokio::sync::oneshot;
 use tokio_util::task::AbortOnDropHandle;
 
 pub use self::block_list::BlockListProbe;
-use self::client::Client;
+use self::client::ClientChecks;
 use self::evidence::Evidence;
 pub use self::forgeries::ForgedResultsFilter;
 use self::health::Health;
-use self::limits::CLIENT_CHECKED_WITHIN;
+use self::limits::CLIENT_CHECK_TIMEOUT;
 use self::lookups::{Dns, Lookups};
 use super::{Content, Envelope, Finding};
 
 /// The sender checks of one node. Cheap to clone.
 #[derive(Clone)]
-pub struct Senders(Arc<Site>);
+pub struct Senders(Arc<SendersInner>);
 
-struct Site {
+struct SendersInner {
     dns: Box<dyn Dns>,
     /// The authserv-id of RFC 8601.
     name: Domain,
@@ -67,15 +67,15 @@ struct Site {
 /// The checks of a client, which run while its message arrives. Dropping this value aborts them.
 #[derive(Default)]
 pub struct Pending {
-    checks: Option<AbortOnDropHandle<Client>>,
-    name: Option<oneshot::Receiver<Option<Domain>>>,
+    checks: Option<AbortOnDropHandle<ClientChecks>>,
+    name_rx: Option<oneshot::Receiver<Option<Domain>>>,
 }
 
 impl Pending {
     /// Returns the name in the client's PTR record, if that name resolves back to the client. Waits for no other check. Only the
     /// first call returns the name.
     pub fn client_name(&mut self) -> impl Future<Output = Option<Domain>> + use<> {
-        let name = self.name.take();
+        let name = self.name_rx.take();
         async move { name?.await.ok()? }
     }
 }
@@ -95,11 +95,11 @@ impl Senders {
     /// `name` is the authserv-id in our results. Blocks while it reads the machine's files.
     pub fn new(config: &InboundConfig, name: Domain) -> Self {
         // Use a separate DNS client, so that queries caused by inbound mail cannot starve those for outbound mail.
-        Self::with(Box::new(Resolver::new(&config.resolvers)), config, name)
+        Self::with_dns(Box::new(Resolver::new(&config.resolvers)), config, name)
     }
 
-    fn with(dns: Box<dyn Dns>, config: &InboundConfig, name: Domain) -> Self {
-        Self(Arc::new(Site {
+    fn with_dns(dns: Box<dyn Dns>, config: &InboundConfig, name: Domain) -> Self {
+        Self(Arc::new(SendersInner {
             dns,
             name,
             forwarders: config.arc_forwarders.clone(),
@@ -109,7 +109,7 @@ impl Senders {
     }
 
     /// Returns the filter that removes forged Authentication-Results fields from one message before it is stored.
-    pub fn forgeries(&self) -> ForgedResultsFilter {
+    pub fn forged_results_filter(&self) -> ForgedResultsFilter {
         ForgedResultsFilter::new(self.0.name.clone())
     }
 
@@ -118,29 +118,29 @@ impl Senders {
         let Some(address) = envelope.client.filter(|_| envelope.is_direct) else {
             return Pending::default();
         };
-        let (site, sender) = (self.0.clone(), envelope.sender.clone());
+        let (inner, sender) = (self.0.clone(), envelope.sender.clone());
         let hello = envelope.hello.clone().unwrap_or_default();
-        let (named, name) = oneshot::channel();
+        let (name_tx, name) = oneshot::channel();
         let checks = tokio::spawn(async move {
-            let lookups = Lookups::new(&*site.dns, CLIENT_CHECKED_WITHIN);
-            Client::check(lookups, &site.lists, address, &hello, &sender, named).await
+            let lookups = Lookups::new(&*inner.dns, CLIENT_CHECK_TIMEOUT);
+            ClientChecks::check(lookups, &inner.lists, address, &hello, &sender, name_tx).await
         });
         Pending {
             checks: Some(AbortOnDropHandle::new(checks)),
-            name: Some(name),
+            name_rx: Some(name),
         }
     }
 
     /// Finishes the checks for a complete message.
     pub async fn judge(&self, pending: Pending, envelope: &Envelope, content: &Content) -> (Identity, Vec<Finding>) {
-        let site = &*self.0;
+        let inner = &*self.0;
         // Panic if the client checks fail to finish: without their results the client would be treated as a relay.
         let client = async { Some(pending.checks?.await.expect("the checks of a client end with a result")) };
-        let evidence = Box::pin(Evidence::gather(&*site.dns, &site.forwarders, client, content)).await;
-        if !envelope.is_trial {
-            site.health.count(&evidence);
+        let evidence = Box::pin(Evidence::gather(&*inner.dns, &inner.forwarders, client, content)).await;
+        if !envelope.is_dry_run {
+            inner.health.count(&evidence);
         }
-        let findings = judgement::findings(&evidence, &site.name, &site.lists);
+        let findings = judgement::findings(&evidence, &inner.name, &inner.lists);
         (judgement::identity(&evidence, &envelope.sender), findings)
     }
 

@@ -38,19 +38,19 @@ impl Outcome {
         }
     }
 
-    pub(super) fn because(self, reason: &'static str) -> CheckResult {
+    pub(super) fn with_reason(self, reason: &'static str) -> CheckResult {
         CheckResult { outcome: self, reason }
     }
 }
 
 impl From<Outcome> for CheckResult {
     fn from(outcome: Outcome) -> Self {
-        outcome.because("")
+        outcome.with_reason("")
     }
 }
 
 impl From<LookupFailed> for CheckResult {
     fn from(LookupFailed: LookupFailed) -> Self {
-        Outcome::TempError.because("the DNS gave no answer")
+        Outcome::TempError.with_reason("the DNS gave no answer")
     }
 }

@@ -37,12 +37,12 @@ impl<'a> Signature<'a> {
     /// Returns `None` if the field lacks a valid domain or selector.
     pub(super) fn parse(field: Field<'a>) -> Option<Self> {
         let tags = str::from_utf8(field.value).ok()?;
-        let name = |of| Domain::new(&tag(tags, of)?).ok();
+        let domain_tag = |tag_name| Domain::new(&tag(tags, tag_name)?).ok();
         Some(Self {
             field,
             tags,
-            domain: name("d")?,
-            selector: name("s")?,
+            domain: domain_tag("d")?,
+            selector: domain_tag("s")?,
         })
     }
 
@@ -56,86 +56,94 @@ impl<'a> Signature<'a> {
         &self,
         lookups: Lookups<'_>,
         header: &[Field<'_>],
-        is_of_subdomain: bool,
+        has_subdomain_identity: bool,
         now_s: u64,
     ) -> Result<BodyClaim, CheckResult> {
         let names = self.tag("h").ok_or(MALFORMED)?.to_ascii_lowercase();
         if !names.split(':').any(|name| name == "from") {
-            return Err(Outcome::PermError.because("From is not signed"));
+            return Err(Outcome::PermError.with_reason("From is not signed"));
         }
         let expires_s = self.tag("x").and_then(|time| time.parse::<u64>().ok());
         if expires_s.is_some_and(|expires_s| expires_s < now_s) {
-            return Err(Outcome::PermError.because("the signature has expired"));
+            return Err(Outcome::PermError.with_reason("the signature has expired"));
         }
-        let (header_form, form) = forms(self.tag("c").as_deref()).ok_or(MALFORMED)?;
-        let hash = base64_of(self.tag("bh")).ok_or(MALFORMED)?;
-        let key = self.key(lookups, is_of_subdomain).await?;
-        let others = header
+        let (header_form, form) = parse_canonicalization(self.tag("c").as_deref()).ok_or(MALFORMED)?;
+        let hash = decode_base64(self.tag("bh")).ok_or(MALFORMED)?;
+        let key = self.key(lookups, has_subdomain_identity).await?;
+        let other_fields = header
             .iter()
             .filter(|field| !std::ptr::eq(field.value, self.field.value));
-        self.verify(&key, &named(others, &names), header_form)?;
+        self.verify(&key, &select_signed_fields(other_fields, &names), header_form)?;
         check_repeated_fields(header, &names)?;
         Ok(BodyClaim { form, hash })
     }
 
     /// Verifies the signature over `fields`, followed by the signature's own field.
     pub(super) fn verify(&self, key: &Key, fields: &[Field<'_>], form: Form) -> Result<(), CheckResult> {
-        let signature = base64_of(self.tag("b")).ok_or(MALFORMED)?;
+        let signature = decode_base64(self.tag("b")).ok_or(MALFORMED)?;
         let value = self.without_signature();
-        let own = Field {
+        let signature_field = Field {
             value: value.as_bytes(),
             ..self.field
         };
-        let signed = Vec::from_iter(fields.iter().chain([&own]).map(|field| field.canonical(form))).concat();
-        let signed = signed.strip_suffix(CRLF).unwrap_or(&signed);
+        let signed_data = Vec::from_iter(
+            fields
+                .iter()
+                .chain([&signature_field])
+                .map(|field| field.canonical(form)),
+        )
+        .concat();
+        let signed_data = signed_data.strip_suffix(CRLF).unwrap_or(&signed_data);
         let verified = match key.algorithm {
-            Algorithm::Rsa => UnparsedPublicKey::new(&RSA_PKCS1_1024_8192_SHA256_FOR_LEGACY_USE_ONLY, &key.public)
-                .verify(signed, &signature),
-            Algorithm::Ed25519 => {
-                UnparsedPublicKey::new(&ED25519, &key.public).verify(digest(&SHA256, signed).as_ref(), &signature)
-            }
+            Algorithm::Rsa => UnparsedPublicKey::new(&RSA_PKCS1_1024_8192_SHA256_FOR_LEGACY_USE_ONLY, &key.public_key)
+                .verify(signed_data, &signature),
+            Algorithm::Ed25519 => UnparsedPublicKey::new(&ED25519, &key.public_key)
+                .verify(digest(&SHA256, signed_data).as_ref(), &signature),
         };
-        verified.map_err(|_| Outcome::Fail.because("the signature does not match the header"))
+        verified.map_err(|_| Outcome::Fail.with_reason("the signature does not match the header"))
     }
 
     /// Returns the field's value with an empty `b=` tag.
     fn without_signature(&self) -> String {
-        let emptied = |tag: &'a str| match tag.split_once('=') {
+        let clear_b_tag = |tag: &'a str| match tag.split_once('=') {
             Some((name, _)) if name.trim() == "b" => &tag[..=name.len()],
             _ => tag,
         };
-        Vec::from_iter(self.tags.split(';').map(emptied)).join(";")
+        Vec::from_iter(self.tags.split(';').map(clear_b_tag)).join(";")
     }
 
     /// Looks up the signature's public key (RFC 6376 section 6.1.2).
-    pub(super) async fn key(&self, lookups: Lookups<'_>, is_of_subdomain: bool) -> Result<Key, CheckResult> {
-        let flaw = |reason| Outcome::PermError.because(reason);
+    pub(super) async fn key(&self, lookups: Lookups<'_>, has_subdomain_identity: bool) -> Result<Key, CheckResult> {
+        let perm_error = |reason| Outcome::PermError.with_reason(reason);
         let algorithm = match self.tag("a").ok_or(MALFORMED)?.to_ascii_lowercase().as_str() {
             "rsa-sha256" => Algorithm::Rsa,
             "ed25519-sha256" => Algorithm::Ed25519,
-            _ => return Err(flaw("the algorithm is weak or unknown")),
+            _ => return Err(perm_error("the algorithm is weak or unknown")),
         };
         let records = lookups.texts(&dkim_name(self.selector.as_str(), &self.domain)).await?;
         let is_key = |record: &&String| tag(record, "p").is_some() && tag(record, "v").is_none_or(|v| v == "DKIM1");
-        let record = records.iter().find(is_key).ok_or(flaw("there is no key"))?;
-        let lists = |name, wanted: &[&str]| {
+        let record = records.iter().find(is_key).ok_or(perm_error("there is no key"))?;
+        let tag_lists_any = |name, values: &[&str]| {
             let list = tag(record, name)?.to_ascii_lowercase();
-            Some(list.split(':').any(|item| wanted.contains(&item)))
+            Some(list.split(':').any(|item| values.contains(&item)))
         };
-        let is_fit = lists("k", &[algorithm.name()]).unwrap_or(algorithm == Algorithm::Rsa)
-            && lists("h", &["sha256"]).unwrap_or(true)
-            && lists("s", &["*", "email"]).unwrap_or(true)
-            && !(is_of_subdomain && lists("t", &["s"]).unwrap_or(false));
-        match base64_of(tag(record, "p")) {
-            None => Err(flaw("the key is malformed")),
-            Some(public) if public.is_empty() => Err(flaw("the key is revoked")),
-            Some(_) if !is_fit => Err(flaw("the key is not for such a signature")),
+        let is_suitable = tag_lists_any("k", &[algorithm.name()]).unwrap_or(algorithm == Algorithm::Rsa)
+            && tag_lists_any("h", &["sha256"]).unwrap_or(true)
+            && tag_lists_any("s", &["*", "email"]).unwrap_or(true)
+            && !(has_subdomain_identity && tag_lists_any("t", &["s"]).unwrap_or(false));
+        match decode_base64(tag(record, "p")) {
+            None => Err(perm_error("the key is malformed")),
+            Some(public) if public.is_empty() => Err(perm_error("the key is revoked")),
+            Some(_) if !is_suitable => Err(perm_error("the key is not for such a signature")),
             // RFC 6376 section 3.6.1: a message signed with a testing key counts as unsigned. This is not applied to ARC, where
             // it would break the chain.
-            Some(_) if self.field.is("DKIM-Signature") && lists("t", &["y"]).unwrap_or(false) => {
-                Err(Outcome::Neutral.because("the key is for testing"))
+            Some(_) if self.field.has_name("DKIM-Signature") && tag_lists_any("t", &["y"]).unwrap_or(false) => {
+                Err(Outcome::Neutral.with_reason("the key is for testing"))
             }
-            Some(public) => Ok(Key { algorithm, public }),
+            Some(public) => Ok(Key {
+                algorithm,
+                public_key: public,
+            }),
         }
     }
 }
@@ -143,15 +151,15 @@ impl<'a> Signature<'a> {
 /// A public key from the DNS.
 pub(super) struct Key {
     algorithm: Algorithm,
-    public: Vec<u8>,
+    public_key: Vec<u8>,
 }
 
 impl BodyClaim {
     pub(super) fn check(&self, hashes: &BodyHashes) -> CheckResult {
         match hashes.get(&self.form) {
             Some(hash) if *hash == self.hash => Outcome::Pass.into(),
-            Some(_) => Outcome::Fail.because("the signature does not match the body"),
-            None => Outcome::TempError.because("the body could not be read"),
+            Some(_) => Outcome::Fail.with_reason("the signature does not match the body"),
+            None => Outcome::TempError.with_reason("the body could not be read"),
         }
     }
 }
@@ -168,36 +176,36 @@ pub(super) const SECOND_SUBJECT: CheckResult = CheckResult {
 };
 
 /// Header fields that may appear only once, and that determine what a reader sees.
-const DISPLAYED: [&str; 7] = ["subject", "from", "to", "cc", "reply-to", "date", "content-type"];
+const DISPLAYED_FIELDS: [&str; 7] = ["subject", "from", "to", "cc", "reply-to", "date", "content-type"];
 
 /// Fails if a displayed field appears more often than it is signed. A signature covers the bottommost fields of a name, whereas
 /// mail clients show the topmost (RFC 6376 section 8.15).
 fn check_repeated_fields(header: &[Field<'_>], names: &str) -> Result<(), CheckResult> {
     let is_repeated = |name: &&str| {
         let signed = names.split(':').filter(|signed| signed == name).count();
-        signed > 0 && header.iter().filter(|field| field.is(name)).count() > signed
+        signed > 0 && header.iter().filter(|field| field.has_name(name)).count() > signed
     };
-    match DISPLAYED.into_iter().find(is_repeated) {
+    match DISPLAYED_FIELDS.into_iter().find(is_repeated) {
         None => Ok(()),
         Some("subject") => Err(SECOND_SUBJECT),
-        Some(_) => Err(Outcome::PermError.because("a repeated field is not signed")),
+        Some(_) => Err(Outcome::PermError.with_reason("a repeated field is not signed")),
     }
 }
 
 /// Selects the fields for the lower-case names of `h=`. Of several fields with the same name, the bottommost is selected first
 /// (RFC 6376 section 5.4.2).
-fn named<'a>(header: impl Iterator<Item = &'a Field<'a>>, names: &str) -> Vec<Field<'a>> {
-    let mut left: HashMap<_, Vec<_>> = HashMap::new();
+fn select_signed_fields<'a>(header: impl Iterator<Item = &'a Field<'a>>, names: &str) -> Vec<Field<'a>> {
+    let mut unused_fields: HashMap<_, Vec<_>> = HashMap::new();
     for field in header {
         let name = field.name.trim_ascii_end().to_ascii_lowercase();
-        left.entry(name).or_default().push(*field);
+        unused_fields.entry(name).or_default().push(*field);
     }
-    let take = |name: &str| left.get_mut(name.as_bytes())?.pop();
+    let take = |name: &str| unused_fields.get_mut(name.as_bytes())?.pop();
     names.split(':').filter_map(take).collect()
 }
 
 /// Parses the header and body canonicalization from the tag `c=`.
-fn forms(tag: Option<&str>) -> Option<(Form, Form)> {
+fn parse_canonicalization(tag: Option<&str>) -> Option<(Form, Form)> {
     let tag = tag.unwrap_or("simple").to_ascii_lowercase();
     let (header, body) = tag.split_once('/').unwrap_or((&tag, "simple"));
     let form = |name| match name {
@@ -208,6 +216,6 @@ fn forms(tag: Option<&str>) -> Option<(Form, Form)> {
     form(header).zip(form(body))
 }
 
-fn base64_of(tag: Option<String>) -> Option<Vec<u8>> {
+fn decode_base64(tag: Option<String>) -> Option<Vec<u8>> {
     STANDARD_NO_PAD.decode(tag?.trim_end_matches('=')).ok()
 }

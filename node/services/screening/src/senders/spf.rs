@@ -16,8 +16,8 @@ pub(super) async fn check(lookups: Lookups<'_>, sender: Sender<'_>) -> CheckResu
             Some(Qualifier::SoftFail) => Outcome::SoftFail,
             Some(Qualifier::Neutral) => Outcome::Neutral,
         }),
-        Err(Error::Temporary(unknown)) => unknown.into(),
-        Err(Error::Permanent { invalid, .. }) => Outcome::PermError.because(invalid.summary()),
+        Err(Error::Temporary(failure)) => failure.into(),
+        Err(Error::Permanent { invalid, .. }) => Outcome::PermError.with_reason(invalid.summary()),
     }
 }
 

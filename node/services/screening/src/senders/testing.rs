@@ -17,8 +17,8 @@ use super::lookups::{Dns, is_within};
 
 impl Senders {
     /// Creates the sender checks with the lines of a [`Zone`] as the only DNS records.
-    pub fn in_zone(lines: &str, config: &InboundConfig, name: Domain) -> Self {
-        Self::with(Box::new(Zone::new(lines)), config, name)
+    pub fn with_zone(lines: &str, config: &InboundConfig, name: Domain) -> Self {
+        Self::with_dns(Box::new(Zone::new(lines)), config, name)
     }
 }
 
@@ -51,8 +51,8 @@ impl Dns for Zone {
             let (mut records, mut name_exists) = (Vec::new(), false);
             for (owner, rest) in self.lines.lines().filter_map(|line| line.trim().split_once(' ')) {
                 name_exists |= is_within(owner, name);
-                let (its_kind, data) = rest.split_once(' ').unwrap_or((rest, ""));
-                records.push(match its_kind {
+                let (record_kind, data) = rest.split_once(' ').unwrap_or((rest, ""));
+                records.push(match record_kind {
                     _ if owner != name => continue,
                     "FAIL" => {
                         let name = name.to_owned();
@@ -72,7 +72,7 @@ impl Dns for Zone {
             records.retain(|record| record.record_type() == kind);
             Ok(Answer {
                 records,
-                alias_of: None,
+                canonical_name: None,
                 name_exists,
                 is_secure: false,
                 ttl: Duration::ZERO,

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use net::budget::limits::{REFUSED_PAUSE_MAX, SENT_BYTES_MAX};
 use net::budget::{self, ReachedLimit};
-use net::refusals::Refused;
+use net::refusals::RefusalKind;
 use node_testing::node_with_accounts;
 use smtp_wire::limits::MESSAGE_TIMEOUT;
 use tokio::time::{Instant, sleep};
@@ -15,7 +15,7 @@ const ENVELOPE: &str = "C: MAIL FROM:<ann@example.org>\nS: 250 …\nC: RCPT TO:<
 const BOTH: [&str; 2] = ["user1@demo.test", "user2@demo.test"];
 
 fn unauthenticated_client() -> budget::Client {
-    budget::Client::Unauthenticated(ELSEWHERE.into())
+    budget::Client::Unauthenticated(REMOTE_IP.into())
 }
 
 fn large() -> String {
@@ -106,11 +106,11 @@ async fn upload_at_the_minimum_rate_times_out_after_six_hours_and_is_reported() 
     }
     sleep(Duration::from_secs(MESSAGE_TIMEOUT.as_secs() % 190 + 1)).await;
     client.run("S: 421 4.4.2 the client was silent or too slow\nS!").await;
-    let again = node
+    let next_report = node
         .services
         .refusals
-        .count(Refused::Limit(ReachedLimit::UploadTime), ELSEWHERE.into());
-    assert_eq!(again, None, "it was reported a moment ago");
+        .count(RefusalKind::Limit(ReachedLimit::UploadTime), REMOTE_IP.into());
+    assert_eq!(next_report, None, "it was reported a moment ago");
 }
 
 #[tokio::test]
@@ -134,11 +134,17 @@ async fn a_network_that_guesses_addresses_waits_after_each_refusal() {
     let mut client = greeted(&node.services, Profile::Smtp).await;
     client.run(ENVELOPE).await;
     tokio::time::pause();
-    while node.services.budgets.senders.count_refused(unauthenticated_client()) < REFUSED_PAUSE_MAX {}
-    let begun = Instant::now();
+    while node
+        .services
+        .budgets
+        .senders
+        .count_refused_recipient(unauthenticated_client())
+        < REFUSED_PAUSE_MAX
+    {}
+    let start = Instant::now();
     // Use an address literal: a directory lookup would let the paused clock advance.
     client.run("C: RCPT TO:<nobody@[192.0.2.1]>\nS: 550 …").await;
-    assert_eq!(begun.elapsed(), Duration::ZERO);
+    assert_eq!(start.elapsed(), Duration::ZERO);
     client.run("C: NOOP\nS: 250 …").await;
-    assert_eq!(begun.elapsed().as_secs(), REFUSED_PAUSE_MAX.as_secs());
+    assert_eq!(start.elapsed().as_secs(), REFUSED_PAUSE_MAX.as_secs());
 }

@@ -18,9 +18,9 @@ async fn recipients_in_two_groups_get_one_message_each_with_their_own_trace() {
     .into();
     assert_eq!(groups.len(), 2, "the accounts are in both groups");
     let mut client = greeted(services, Profile::Smtp).await;
-    let all = ["user1@demo.test", "User2@Demo.Test", "user3@demo.test"];
+    let recipients_list = ["user1@demo.test", "User2@Demo.Test", "user3@demo.test"];
     let message = "Message-ID: <one@example.org>\r\nSubject: hello\r\n\r\n..dot\r\nend";
-    let reply = deliver(&mut client, &all, message).await;
+    let reply = deliver(&mut client, &recipients_list, message).await;
     let id = id_of(&reply).to_owned();
     assert_eq!(reply, format!("250 2.0.0 delivered as {id}"));
     for name in ["user1", "user2", "user3"] {
@@ -123,13 +123,15 @@ async fn bdat_chunks_form_one_message_without_dot_unstuffing() {
 async fn pipelined_transactions_are_answered_in_order() {
     let node = node_with_accounts(2).await;
     let mut client = greeted(&node.services, Profile::Smtp).await;
-    let one = |number: u32| {
+    let transaction = |number: u32| {
         format!(
             "MAIL FROM:<ann@example.org>\r\nRCPT TO:<user{number}@demo.test>\r\nRCPT TO:<nobody@demo.test>\r\n\
              BDAT 14 LAST\r\nSubject: {number}\r\n\r\n"
         )
     };
-    client.send(format!("{}{}QUIT\r\n", one(1), one(2)).as_bytes()).await;
+    client
+        .send(format!("{}{}QUIT\r\n", transaction(1), transaction(2)).as_bytes())
+        .await;
     for _ in 0..2 {
         let script = "S: 250 2.1.0 …
             S: 250 2.1.5 …

@@ -12,10 +12,10 @@ use super::*;
 
 /// Asserts that the two accounts are in different groups, and returns the group of the second account.
 pub(super) async fn two_groups(node: &FaultyNode) -> GroupId {
-    let one = account(&node.services, "user1").await.group();
-    let two = account(&node.services, "user2").await.group();
-    assert_ne!(one, two);
-    two
+    let first_group = account(&node.services, "user1").await.group();
+    let second_group = account(&node.services, "user2").await.group();
+    assert_ne!(first_group, second_group);
+    second_group
 }
 
 const BOTH: [&str; 2] = ["user1@demo.test", "user2@demo.test"];
@@ -54,20 +54,20 @@ async fn m13_message_for_a_failing_group_is_queued_and_delivered_once() {
     }
     let records = logged(&node.services, "user2@demo.test").await;
     for id in ids {
-        let of_id: Vec<_> = records.iter().filter(|record| record.id == id).collect();
-        let [taken, delivered] = of_id.as_slice() else {
-            panic!("{of_id:?}");
+        let message_records: Vec<_> = records.iter().filter(|record| record.id == id).collect();
+        let [accepted, delivered] = message_records.as_slice() else {
+            panic!("{message_records:?}");
         };
         assert!(
             matches!(
-                taken.outcome,
+                accepted.outcome,
                 LoggedOutcome::Accepted {
                     queued: true,
                     uid: None,
                     ..
                 }
             ),
-            "{taken:?}"
+            "{accepted:?}"
         );
         assert!(
             matches!(
@@ -86,15 +86,15 @@ async fn m13_message_for_a_failing_group_is_queued_and_delivered_once() {
 #[tokio::test]
 async fn m13_a_message_that_no_group_takes_is_deferred() {
     let node = faulty_node(2).await;
-    let two = two_groups(&node).await;
-    let one = account(&node.services, "user1").await.group();
+    let second_group = two_groups(&node).await;
+    let first_group = account(&node.services, "user1").await.group();
     let mut client = greeted(&node.services, Profile::Smtp).await;
-    node.groups.set(one, Fault::NotDone);
-    node.groups.set(two, Fault::LostAnswer);
+    node.groups.set(first_group, Fault::NotDone);
+    node.groups.set(second_group, Fault::LostAnswer);
     let reply = deliver(&mut client, &BOTH, MESSAGE).await;
     assert_eq!(reply, "451 4.3.0 not stored for now, try later");
-    node.groups.set(one, None);
-    node.groups.set(two, None);
+    node.groups.set(first_group, None);
+    node.groups.set(second_group, None);
     let reply = deliver(&mut client, &BOTH, MESSAGE).await;
     assert!(reply.starts_with("250 2.0.0 delivered as "), "{reply}");
     for name in ["user1", "user2"] {
@@ -140,17 +140,17 @@ async fn a_group_that_hangs_makes_the_reply_451_in_time() {
     let group = two_groups(&node).await;
     let mut client = greeted(&node.services, Profile::Smtp).await;
     node.groups.set(group, Fault::Hangs);
-    let begun = tokio::time::Instant::now();
+    let start = tokio::time::Instant::now();
     client.run("C: MAIL FROM:<ann@example.org>\nS: 250 …").await;
     client.run("C: RCPT TO:<user2@demo.test>\nS: 250 …").await;
     assert!(
-        begun.elapsed() < Duration::from_secs(10),
+        start.elapsed() < Duration::from_secs(10),
         "RCPT does not wait for the group"
     );
     client.run("C: DATA\nS: 354 …\nC: x").await;
     // From here on, the test waits only for timers.
     tokio::time::pause();
-    let begun = tokio::time::Instant::now();
+    let start = tokio::time::Instant::now();
     client.run("C: .\nS: 451 4.3.0 not stored for now, try later").await;
-    assert!(begun.elapsed() <= FINAL_REPLY_TIME_MAX);
+    assert!(start.elapsed() <= FINAL_REPLY_TIME_MAX);
 }

@@ -4,7 +4,7 @@ use cluster_directory::{AddAlias, RuleEffect, SetForwarding, SetQuota};
 use mailstore::record::LocalCopy;
 use node_testing::{TestNode, node_at_forwarding_level, node_with_outbound};
 
-use super::lists::{counts, set};
+use super::lists::{counts, set_list_rule};
 use super::other_sites::{
     all_queued, id, prefix, queued, recipients, reply_to_rcpt, send, unauthenticated_client, with_forwards,
 };
@@ -45,7 +45,7 @@ async fn node_with_rules() -> TestNode {
         (Some(ANN), RuleEffect::Deny, "ads@pest.example"),
         (Some(ANN), RuleEffect::Junk, "more@pest.example"),
     ] {
-        set(&node.services, owner, effect, pattern).await.unwrap();
+        set_list_rule(&node.services, owner, effect, pattern).await.unwrap();
     }
     node
 }
@@ -54,14 +54,14 @@ async fn node_with_rules() -> TestNode {
 async fn a_persons_list_decides_what_her_account_forwards() {
     let node = node_with_rules().await;
     let mut client = unauthenticated_client(&node).await;
-    for (keeps_copy, to_junk) in [(true, "250 "), (false, "550 ")] {
+    for (keeps_copy, junk_reply) in [(true, "250 "), (false, "550 ")] {
         forward(&node, remote("one@far.example"), keeps_copy).await;
-        let (before, subject) = (all_queued(&node).await.len(), format!("Subject: {keeps_copy}"));
-        for (sender, expected) in [("<ads@pest.example>", "550 "), ("<more@pest.example>", to_junk)] {
+        let (queued_before, subject) = (all_queued(&node).await.len(), format!("Subject: {keeps_copy}"));
+        for (sender, expected) in [("<ads@pest.example>", "550 "), ("<more@pest.example>", junk_reply)] {
             let reply = send(&mut client, sender, &["<user1@demo.test>"], &subject).await;
             assert!(reply.starts_with(expected), "{sender}: {reply}");
         }
-        assert_eq!(all_queued(&node).await.len(), before);
+        assert_eq!(all_queued(&node).await.len(), queued_before);
         let reply = send(&mut client, "<news@club.example>", &["<user1@demo.test>"], &subject).await;
         assert!(!prefix(&queued(&node, &reply).await).contains("X-Spam-Flag"));
     }
@@ -118,11 +118,14 @@ async fn forwarder_over_quota_does_not_block_other_members() {
 
 #[tokio::test]
 async fn forwarded_recipient_records_the_original_address_and_local_copy() {
-    let new = with_forwards(node_at_forwarding_level(1).await).await;
-    let old = with_forwards(node_with_outbound(1).await).await;
+    let forwarding_level_node = with_forwards(node_at_forwarding_level(1).await).await;
+    let outbound_level_node = with_forwards(node_with_outbound(1).await).await;
     for (node, copies) in [
-        (new, [Some(LocalCopy::Missing), Some(LocalCopy::InMailbox)]),
-        (old, [None; 2]),
+        (
+            forwarding_level_node,
+            [Some(LocalCopy::Missing), Some(LocalCopy::InMailbox)],
+        ),
+        (outbound_level_node, [None; 2]),
     ] {
         let to = ["<Team+x@demo.test>", "<user1@demo.test>"];
         let reply = send(
@@ -174,7 +177,7 @@ async fn a_full_member_does_not_stop_an_alias_for_its_members_elsewhere() {
 }
 
 /// Returns the reverse path with which mail from `sender` is forwarded.
-async fn rewritten(node: &TestNode, client: &mut Client, sender: &str) -> String {
+async fn forwarded_reverse_path(node: &TestNode, client: &mut Client, sender: &str) -> String {
     let reply = send(client, &format!("<{sender}>"), &["<team@demo.test>"], "Subject: x").await;
     let path = queued(node, &reply).await[0].message.envelope.sender.to_string();
     path.trim_matches(['<', '>']).to_owned()
@@ -184,7 +187,7 @@ async fn rewritten(node: &TestNode, client: &mut Client, sender: &str) -> String
 async fn an_srs_address_passes_sender_verification_and_takes_only_bounces() {
     let node = with_forwards(node_with_outbound(2).await).await;
     let mut client = unauthenticated_client(&node).await;
-    let address = rewritten(&node, &mut client, "ann@a.example").await;
+    let address = forwarded_reverse_path(&node, &mut client, "ann@a.example").await;
     client
         .run(&format!(
             "C: MAIL FROM:<double-bounce@far.example>
@@ -220,7 +223,7 @@ async fn an_srs_address_has_at_most_64_octets_and_still_leads_back() {
     let mut client = unauthenticated_client(&node).await;
     for (local, is_stored) in [("X".repeat(37), false), ("X".repeat(38), true), ("X".repeat(250), true)] {
         let sender = format!("{local}@a.example");
-        let address = rewritten(&node, &mut client, &sender).await;
+        let address = forwarded_reverse_path(&node, &mut client, &sender).await;
         assert!(address.find('@').unwrap() <= 64, "{address}");
         assert_eq!(address.contains("=short="), is_stored, "{address}");
         let path = if is_stored { address.to_uppercase() } else { address };

@@ -5,13 +5,13 @@ use cluster_config::{InboundConfig, ListKind, ListSource, Subscription};
 use cluster_directory::{ListSelector, RuleEffect, RuleTerms};
 use mailstore::front::Freshness;
 use mailstore::testing::name;
-use node_testing::{node_that_screens, node_with_lists};
+use node_testing::{node_with_lists, node_with_screening};
 
 use super::*;
 
 const BOTH: &[&str] = &["user1@demo.test", "user2@demo.test"];
 
-pub(super) async fn set(
+pub(super) async fn set_list_rule(
     services: &TestServices,
     owner: Option<&str>,
     effect: RuleEffect,
@@ -34,8 +34,8 @@ pub(super) async fn set(
 
 /// The hits of all rules in the directory.
 async fn hits(services: &TestServices) -> Vec<u64> {
-    let all = services.directory.list_rules(ListSelector::All, Read::Fresh).await;
-    all.unwrap().rules.iter().map(|(_, rule)| rule.hits).collect()
+    let rules = services.directory.list_rules(ListSelector::All, Read::Fresh).await;
+    rules.unwrap().rules.iter().map(|(_, rule)| rule.hits).collect()
 }
 
 /// How many messages an account has in INBOX and in Junk.
@@ -57,9 +57,11 @@ async fn a_persons_list_decides_before_the_sites_and_only_for_that_person() {
     let node = node_with_lists(2).await;
     let services = &node.services;
     let mut client = greeted(services, Profile::Smtp).await;
-    set(services, None, RuleEffect::Deny, "192.0.2.0/24").await.unwrap();
+    set_list_rule(services, None, RuleEffect::Deny, "192.0.2.0/24")
+        .await
+        .unwrap();
     assert!(deliver(&mut client, BOTH, "\r\n1").await.starts_with("550 5.7.1 "));
-    set(services, Some(BOTH[0]), RuleEffect::Allow, "example.org")
+    set_list_rule(services, Some(BOTH[0]), RuleEffect::Allow, "example.org")
         .await
         .unwrap();
     assert!(deliver(&mut client, BOTH, "\r\n2").await.starts_with("250 "));
@@ -71,7 +73,9 @@ async fn a_persons_list_decides_before_the_sites_and_only_for_that_person() {
     // With LMTP, the client is not the sender's host.
     let mut client = greeted(services, Profile::Lmtp).await;
     assert!(deliver(&mut client, &BOTH[1..], "\r\n3").await.starts_with("250 "));
-    set(services, None, RuleEffect::Junk, "eve@far.example").await.unwrap();
+    set_list_rule(services, None, RuleEffect::Junk, "eve@far.example")
+        .await
+        .unwrap();
     assert!(
         deliver(&mut client, &BOTH[1..], "From: Eve <EVE@far.example>\r\n\r\n4")
             .await
@@ -84,7 +88,7 @@ async fn a_persons_list_decides_before_the_sites_and_only_for_that_person() {
 async fn i25_no_rule_allows_everybody_and_each_counts_its_hits() {
     let node = node_with_lists(2).await;
     let services = &node.services;
-    let allow = |pattern| set(services, None, RuleEffect::Allow, pattern);
+    let allow = |pattern| set_list_rule(services, None, RuleEffect::Allow, pattern);
     for pattern in ["0.0.0.0/0", "128.0.0.0/1", "::/0", "From: @", "To: demo.test", ".org"] {
         assert!(
             matches!(allow(pattern).await, Err(SetRuleError::TooBroad(_))),
@@ -128,13 +132,15 @@ async fn i28_empty_list_is_reported_and_forged_sender_matches_no_allow_rule() {
         ],
         ..InboundConfig::default()
     };
-    let node = node_that_screens(inbound, 1).await;
+    let node = node_with_screening(inbound, 1).await;
     let services = &node.services;
     assert_eq!(
         services.screening.problems("n1", None),
         ["at n1 the list friends is empty"]
     );
-    set(services, None, RuleEffect::Allow, "ann@example.org").await.unwrap();
+    set_list_rule(services, None, RuleEffect::Allow, "ann@example.org")
+        .await
+        .unwrap();
     let mut client = greeted(services, Profile::Smtp).await;
     assert!(
         deliver(&mut client, &BOTH[..1], "From: ann@example.org\r\n")

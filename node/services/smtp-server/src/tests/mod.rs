@@ -30,10 +30,10 @@ use super::serve;
 use crate::SmtpContext;
 
 /// The address of a remote client.
-const ELSEWHERE: [u8; 4] = [192, 0, 2, 7];
+const REMOTE_IP: [u8; 4] = [192, 0, 2, 7];
 
 fn connect(services: &TestServices, profile: Profile) -> Client {
-    connect_from(services, profile, Peer::Ip(ELSEWHERE.into()), None)
+    connect_from(services, profile, Peer::Ip(REMOTE_IP.into()), None)
 }
 
 fn connect_from(services: &TestServices, profile: Profile, peer: Peer, tls: Option<&TestTls>) -> Client {
@@ -100,8 +100,8 @@ async fn inbox(services: &TestServices, name: &str) -> Vec<String> {
 }
 
 async fn logged(services: &TestServices, text: &str) -> Vec<DeliveryRecord> {
-    let found = services.delivery.delivery_log.search(Query::new(text, 100)).await;
-    let mut records = found.expect("searches").records;
+    let result = services.delivery.delivery_log.search(Query::new(text, 100)).await;
+    let mut records = result.expect("searches").records;
     records.reverse();
     records
 }

@@ -5,7 +5,7 @@ use dkim::Dkim;
 use mail_model::{AccountId, Domain};
 use mailstore::query::OutboundEntry;
 use mailstore::record::{DsnTarget, Originator};
-use node_testing::{TestNode, node_that_signs, node_with_outbound};
+use node_testing::{TestNode, node_with_dkim, node_with_outbound};
 
 use super::submission::plain;
 use super::*;
@@ -59,7 +59,7 @@ pub(super) async fn send(client: &mut Client, sender: &str, recipients: &[&str],
 pub(super) async fn queued(node: &TestNode, reply: &str) -> Vec<OutboundEntry> {
     assert!(reply.starts_with("250 2.0.0 queued as "), "{reply}");
     let mut rows = all_queued(node).await;
-    rows.retain(|entry| entry.name.delivery.to_string() == id_of(reply));
+    rows.retain(|entry| entry.id.delivery.to_string() == id_of(reply));
     rows
 }
 
@@ -74,8 +74,8 @@ pub(super) async fn all_queued(node: &TestNode) -> Vec<OutboundEntry> {
 }
 
 pub(super) fn recipients(rows: &[OutboundEntry]) -> Vec<String> {
-    let all = rows.iter().flat_map(|entry| &entry.row.recipients);
-    all.map(|to| to.mailbox.to_string()).collect()
+    let row_recipients = rows.iter().flat_map(|entry| &entry.row.recipients);
+    row_recipients.map(|to| to.mailbox.to_string()).collect()
 }
 
 pub(super) fn prefix(rows: &[OutboundEntry]) -> &str {
@@ -83,23 +83,23 @@ pub(super) fn prefix(rows: &[OutboundEntry]) -> &str {
 }
 
 pub(super) async fn id(node: &TestNode, name: &str) -> AccountId {
-    let found = node.services.directory.account_of(&address(name), Read::Fresh).await;
-    found.unwrap().unwrap()
+    let account = node.services.directory.account_of(&address(name), Read::Fresh).await;
+    account.unwrap().unwrap()
 }
 
-async fn node_that_forwards() -> TestNode {
+async fn node_with_forwards() -> TestNode {
     with_forwards(node_with_outbound(2).await).await
 }
 
 /// Forwards `user1` to `one@far.example` with a local copy, and makes `team` an alias for `two@far.example`.
 pub(super) async fn with_forwards(node: TestNode) -> TestNode {
-    let far = |text| vec![Target::Remote(address(text))];
+    let remote_targets = |text| vec![Target::Remote(address(text))];
     let forwarding = SetForwarding {
         account: id(&node, "user1@demo.test").await,
-        targets: far("one@far.example"),
+        targets: remote_targets("one@far.example"),
         keeps_copy: true,
     };
-    let (address, targets) = (address("team@demo.test"), far("two@far.example"));
+    let (address, targets) = (address("team@demo.test"), remote_targets("two@far.example"));
     node.services.directory.change(forwarding).await.unwrap();
     node.services
         .directory
@@ -112,7 +112,7 @@ pub(super) async fn with_forwards(node: TestNode) -> TestNode {
 #[tokio::test]
 async fn only_users_and_relay_hosts_may_relay_and_are_offered_dsn() {
     let node = node_with_outbound(1).await;
-    for (profile, from, may) in [
+    for (profile, from, may_relay) in [
         (Profile::Submission, "127.0.0.1", true),
         (Profile::Smtp, "10.1.2.3", true),
         (Profile::Smtp, "::ffff:10.1.2.3", true),
@@ -128,10 +128,14 @@ async fn only_users_and_relay_hosts_may_relay_and_are_offered_dsn() {
     ] {
         let (mut client, offered) = client(&node, profile, from).await;
         let reply = reply_to_rcpt(&mut client, "user1@demo.test", "eve@far.example").await;
-        let expected = if may { "250 2.1.5 recipient ok" } else { NOT_RELAYED };
+        let expected = if may_relay {
+            "250 2.1.5 recipient ok"
+        } else {
+            NOT_RELAYED
+        };
         assert_eq!(
             (reply.as_str(), offered.contains("DSN")),
-            (expected, may),
+            (expected, may_relay),
             "{profile:?} {from}"
         );
     }
@@ -139,9 +143,9 @@ async fn only_users_and_relay_hosts_may_relay_and_are_offered_dsn() {
 
 #[tokio::test]
 async fn local_part_cannot_route_unauthenticated_mail_to_another_site() {
-    let node = node_that_forwards().await;
+    let node = node_with_forwards().await;
     let mut client = unauthenticated_client(&node).await;
-    for elsewhere in [
+    for routed_address in [
         "@demo.test:eve@far.example",
         "\"user1@demo.test\"@far.example",
         "user1%demo.test@far.example",
@@ -149,7 +153,7 @@ async fn local_part_cannot_route_unauthenticated_mail_to_another_site() {
         "eve@[192.0.2.1]",
     ] {
         assert_eq!(
-            reply_to_rcpt(&mut client, "user1@demo.test", elsewhere).await,
+            reply_to_rcpt(&mut client, "user1@demo.test", routed_address).await,
             NOT_RELAYED
         );
     }
@@ -226,7 +230,7 @@ async fn submitted_mail_leaves_with_its_sender_and_does_not_show_the_client() {
 
 #[tokio::test]
 async fn forwarded_mail_gets_an_srs_sender_that_accepts_only_bounces() {
-    let node = node_that_forwards().await;
+    let node = node_with_forwards().await;
     let mut client = unauthenticated_client(&node).await;
     let reply = send(&mut client, "<Ann@a.example>", &["<user1@demo.test>"], "Subject: x").await;
     let rows = queued(&node, &reply).await;
@@ -265,7 +269,7 @@ async fn forwarded_mail_gets_an_srs_sender_that_accepts_only_bounces() {
 
 #[tokio::test]
 async fn only_mail_that_the_site_is_responsible_for_is_signed() {
-    let node = node_that_signs(Dkim::signing_for(&["demo.test"]), 1).await;
+    let node = node_with_dkim(Dkim::signing_for(&["demo.test"]), 1).await;
     let (address, targets) = (
         address("team@demo.test"),
         vec![Target::Remote(address("two@far.example"))],
@@ -298,18 +302,18 @@ async fn only_mail_that_the_site_is_responsible_for_is_signed() {
 
 #[tokio::test]
 async fn forwarding_loop_is_refused() {
-    let node = node_that_forwards().await;
-    let passed = "Delivered-To: Team@demo.test\r\nDelivered-To: user2@demo.test";
+    let node = node_with_forwards().await;
+    let delivered_to = "Delivered-To: Team@demo.test\r\nDelivered-To: user2@demo.test";
     let mut client = unauthenticated_client(&node).await;
-    let reply = send(&mut client, "<a@a.example>", &["<team+x@demo.test>"], passed).await;
+    let reply = send(&mut client, "<a@a.example>", &["<team+x@demo.test>"], delivered_to).await;
     assert!(reply.starts_with("554 5.4.6 "), "{reply}");
-    let reply = send(&mut client, "<a@a.example>", &["<user2@demo.test>"], passed).await;
+    let reply = send(&mut client, "<a@a.example>", &["<user2@demo.test>"], delivered_to).await;
     assert!(reply.starts_with("250 "), "{reply}");
 
     let (mut lmtp, _) = self::client(&node, Profile::Lmtp, "127.0.0.1").await;
     let twice = ["<team@demo.test>", "<team+x@demo.test>"];
     assert!(
-        send(&mut lmtp, "<a@a.example>", &twice, passed)
+        send(&mut lmtp, "<a@a.example>", &twice, delivered_to)
             .await
             .starts_with("554 5.4.6 ")
     );
@@ -319,36 +323,37 @@ async fn forwarding_loop_is_refused() {
 
 #[tokio::test]
 async fn forwarded_flood_is_held_without_using_the_users_rate_limit() {
-    let node = node_that_forwards().await;
+    let node = node_with_forwards().await;
     let is_held = async |client: &mut Client, sender: &str, to: &[&str], number: usize| {
         let reply = send(client, sender, to, &format!("Subject: {number}")).await;
         queued(&node, &reply).await[0].row.hold.is_some()
     };
-    let (mut stranger, mut person) = (unauthenticated_client(&node).await, authenticated_client(&node).await);
+    let (mut unauthenticated, mut authenticated) =
+        (unauthenticated_client(&node).await, authenticated_client(&node).await);
     for number in 1..=6 {
         assert_eq!(
-            is_held(&mut stranger, "<a@a.example>", &["<user1@demo.test>"], number).await,
+            is_held(&mut unauthenticated, "<a@a.example>", &["<user1@demo.test>"], number).await,
             number == 6
         );
     }
-    assert!(!is_held(&mut stranger, "<a@a.example>", &["<team@demo.test>"], 7).await);
+    assert!(!is_held(&mut unauthenticated, "<a@a.example>", &["<team@demo.test>"], 7).await);
     let three = ["<a@far.example>", "<b@far.example>", "<c@far.example>"];
-    assert!(!is_held(&mut person, "<user1@demo.test>", &three, 1).await);
-    assert!(is_held(&mut person, "<>", &three, 2).await);
-    let more = SetAllowance {
+    assert!(!is_held(&mut authenticated, "<user1@demo.test>", &three, 1).await);
+    assert!(is_held(&mut authenticated, "<>", &three, 2).await);
+    let allowance = SetAllowance {
         account: id(&node, "user1@demo.test").await,
         allowance: Some(Allowance {
             per_hour: 6,
             per_day: 6,
         }),
     };
-    node.services.directory.change(more).await.unwrap();
-    assert!(!is_held(&mut person, "<user1@demo.test>", &three, 3).await);
+    node.services.directory.change(allowance).await.unwrap();
+    assert!(!is_held(&mut authenticated, "<user1@demo.test>", &three, 3).await);
 }
 
 #[tokio::test]
 async fn nothing_leaves_while_the_mailbox_that_keeps_a_copy_is_full() {
-    let node = node_that_forwards().await;
+    let node = node_with_forwards().await;
     let (account, quota_bytes) = (id(&node, "user1@demo.test").await, Some(5));
     node.services
         .directory
@@ -368,7 +373,7 @@ async fn nothing_leaves_while_the_mailbox_that_keeps_a_copy_is_full() {
 
 #[tokio::test]
 async fn local_delivery_sends_a_success_dsn_on_request() {
-    let node = node_that_forwards().await;
+    let node = node_with_forwards().await;
     let to = [
         "<user2@demo.test> NOTIFY=SUCCESS ORCPT=rfc822;User2@demo.test",
         "<team@demo.test> NOTIFY=SUCCESS,FAILURE",
@@ -376,8 +381,8 @@ async fn local_delivery_sends_a_success_dsn_on_request() {
     ];
     let (mut host, _) = client(&node, Profile::Smtp, "10.1.2.3").await;
     let reply = send(&mut host, "<user2@demo.test> ENVID=e1", &to, "Subject: x").await;
-    let wanted = queued(&node, &reply).await[0].row.recipients[0].dsn.effective_notify();
-    assert!(wanted.failure && !wanted.success);
+    let notify = queued(&node, &reply).await[0].row.recipients[0].dsn.effective_notify();
+    assert!(notify.failure && !notify.success);
     let messages = inbox(&node.services, "user2").await;
     let [_, delivered, expanded] = &messages[..] else {
         panic!("{messages:?}")
@@ -393,7 +398,7 @@ async fn local_delivery_sends_a_success_dsn_on_request() {
 #[tokio::test]
 async fn relayed_mail_is_completed_before_it_is_signed() {
     let dkim = Dkim::signing_for(&["demo.test"]);
-    let node = node_that_signs(dkim.clone(), 1).await;
+    let node = node_with_dkim(dkim.clone(), 1).await;
     let header = format!(
         "From 0123abc Mon Sep 17 00:00:00 2001\r\nReturn-Path: <old@a.example>\r\nFrom: Shop @ Demo <shop@demo.test>\r\n\
          Bcc: carol@b.example\r\nIn-Reply-To: <{0}>\r\n\r\n{0}",
@@ -413,10 +418,10 @@ async fn relayed_mail_is_completed_before_it_is_signed() {
         assert_eq!(message.matches(field).count(), count, "{field} in {message}");
     }
     assert!(message.lines().all(|line| line.len() <= 998), "{message}");
-    let fresh = dkim.sign_whole(message.as_bytes()).await.unwrap();
+    let expected_signatures = dkim.sign_whole(message.as_bytes()).await.unwrap();
     for name in ["bh", "h"] {
         let tag = |fields| cluster_config::sending::tag(fields, name).unwrap();
-        assert_eq!(tag(prefix(&rows)), tag(&fresh));
+        assert_eq!(tag(prefix(&rows)), tag(&expected_signatures));
     }
 }
 

@@ -10,7 +10,7 @@ use tokio::task::JoinHandle;
 use super::*;
 
 const MESSAGE: &str = "Message-ID: <same@example.org>\r\n\r\nthe same";
-const ONE: [&str; 1] = ["user1@demo.test"];
+const RECIPIENT: [&str; 1] = ["user1@demo.test"];
 
 #[tokio::test]
 async fn retry_after_a_lost_reply_is_deduplicated() {
@@ -32,10 +32,10 @@ async fn retry_after_a_lost_reply_is_deduplicated() {
         tokio::task::yield_now().await;
     };
     for _ in 0..2 {
-        let mut again = greeted(services, Profile::Smtp).await;
-        let reply = deliver(&mut again, &ONE, MESSAGE).await;
+        let mut retry_client = greeted(services, Profile::Smtp).await;
+        let reply = deliver(&mut retry_client, &RECIPIENT, MESSAGE).await;
         // The connection drops again, before the client sends another command.
-        drop(again);
+        drop(retry_client);
         assert_eq!(reply, format!("250 2.0.0 delivered before as {}", first.id));
     }
     assert_eq!(inbox(services, "user1").await.len(), 1);
@@ -53,7 +53,7 @@ async fn retry_after_a_lost_reply_is_deduplicated() {
 async fn retry_by_another_route_is_deduplicated() {
     let node = node_with_accounts(2).await;
     let services = &node.services;
-    let cut = |from: &'static str, recipients: &'static [&'static str], message: &'static str| async move {
+    let send_and_drop = |from: &'static str, recipients: &'static [&'static str], message: &'static str| async move {
         let from = Peer::Ip(from.parse().unwrap());
         let mut client = connect_from(services, Profile::Smtp, from, None);
         client.run("S: 220 …\nC: EHLO client.example\nS# 7").await;
@@ -61,13 +61,13 @@ async fn retry_by_another_route_is_deduplicated() {
     };
     let other = "Message-ID: <other@example.org>\r\n\r\nthe same";
     for message in [MESSAGE, other] {
-        let reply = cut("192.0.2.7", &ONE, message).await;
+        let reply = send_and_drop("192.0.2.7", &RECIPIENT, message).await;
         assert!(reply.starts_with("250 2.0.0 delivered as "), "{reply}");
     }
-    let reply = cut("2001:db8::7", &ONE, MESSAGE).await;
+    let reply = send_and_drop("2001:db8::7", &RECIPIENT, MESSAGE).await;
     assert!(reply.starts_with("250 2.0.0 delivered before as "), "{reply}");
     // Servers split and merge the recipients of mail that is queued for the same domain.
-    let reply = cut("192.0.2.7", &["user1@demo.test", "user2@demo.test"], MESSAGE).await;
+    let reply = send_and_drop("192.0.2.7", &["user1@demo.test", "user2@demo.test"], MESSAGE).await;
     assert!(reply.starts_with("250 2.0.0 delivered as "), "{reply}");
     assert_eq!(inbox(services, "user1").await.len(), 2);
     assert_eq!(inbox(services, "user2").await.len(), 1);
@@ -80,7 +80,7 @@ async fn identical_messages_without_message_id_are_not_deduplicated() {
     node_base::testing::spawn(delivery::CloseWorker::new(services.store.clone()));
     for round in 1..=3 {
         let mut printer = greeted(services, Profile::Smtp).await;
-        let reply = deliver(&mut printer, &ONE, "Subject: out of paper\r\n\r\n").await;
+        let reply = deliver(&mut printer, &RECIPIENT, "Subject: out of paper\r\n\r\n").await;
         drop(printer);
         assert!(reply.starts_with("250 2.0.0 delivered as "), "{reply}");
         assert_eq!(inbox(services, "user1").await.len(), round);
@@ -93,24 +93,24 @@ async fn identical_message_after_a_seen_reply_is_delivered_again() {
     let services = &node.services;
     node_base::testing::spawn(delivery::CloseWorker::new(services.store.clone()));
     let mut client = greeted(services, Profile::Smtp).await;
-    let reply = deliver(&mut client, &ONE, MESSAGE).await;
+    let reply = deliver(&mut client, &RECIPIENT, MESSAGE).await;
     assert!(reply.starts_with("250 2.0.0 delivered as "), "{reply}");
     client.run("C: QUIT\nS: 221 …\nS!").await;
     // Deliveries are closed in the background, once a second. Until then an identical message counts as a duplicate.
     loop {
         let mut other = greeted(services, Profile::Smtp).await;
-        let again = deliver(&mut other, &ONE, MESSAGE).await;
+        let second_reply = deliver(&mut other, &RECIPIENT, MESSAGE).await;
         drop(other);
-        if again.starts_with("250 2.0.0 delivered as ") {
+        if second_reply.starts_with("250 2.0.0 delivered as ") {
             break;
         }
-        assert_eq!(again, format!("250 2.0.0 delivered before as {}", id_of(&reply)));
+        assert_eq!(second_reply, format!("250 2.0.0 delivered before as {}", id_of(&reply)));
     }
     assert_eq!(inbox(services, "user1").await.len(), 2);
 }
 
 /// Returns a session over TCP that waits for the end of its message, and a second handle to the client's socket.
-async fn before_the_end(
+async fn session_awaiting_final_dot(
     services: &TestServices,
     tls: Option<&TestTls>,
 ) -> (Client, std::net::TcpStream, JoinHandle<()>) {
@@ -142,7 +142,7 @@ async fn clean_close_after_reading_the_reply_counts_as_seen() {
     let node = node_with_accounts(1).await;
     let tls = TestTls::new();
     for (tls, end) in [(None, "."), (Some(&tls), "."), (None, ".\r\nQUIT"), (None, ".")] {
-        let (mut client, socket, session) = before_the_end(&node.services, tls).await;
+        let (mut client, socket, session) = session_awaiting_final_dot(&node.services, tls).await;
         let reply = client.ask(&format!("{MESSAGE}\r\n{end}")).await;
         assert!(reply.starts_with("250 2.0.0 delivered as "), "{reply}");
         if end != "." {
@@ -158,7 +158,7 @@ async fn clean_close_after_reading_the_reply_counts_as_seen() {
 async fn reply_taken_by_a_proxy_after_its_client_left_is_not_seen() {
     let node = node_with_accounts(1).await;
     for expected in ["delivered as", "delivered before as"] {
-        let (mut proxy, socket, session) = before_the_end(&node.services, None).await;
+        let (mut proxy, socket, session) = session_awaiting_final_dot(&node.services, None).await;
         proxy.send(format!("{MESSAGE}\r\n.\r\n").as_bytes()).await;
         socket.shutdown(std::net::Shutdown::Write).unwrap();
         proxy.run(&format!("S: 250 2.0.0 {expected} …")).await;

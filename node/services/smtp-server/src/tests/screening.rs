@@ -3,7 +3,7 @@
 use ::screening::filters::testing::{Behavior, FakeSpamd, inbound_with};
 use cluster_directory::AddDomain;
 use mail_model::Domain;
-use node_testing::{TestNode, node_that_screens};
+use node_testing::{TestNode, node_with_screening};
 
 use super::*;
 
@@ -12,7 +12,7 @@ const BOTH: &[&str] = &["user1@demo.test", "bob@other.test"];
 /// Starts a node with a filter that does not apply to Bob.
 async fn node_with(spamd: &FakeSpamd, lines: &str) -> TestNode {
     let inbound = inbound_with(&[spamd], &format!("domains = ['demo.test']\n{lines}"));
-    let node = node_that_screens(inbound, 1).await;
+    let node = node_with_screening(inbound, 1).await;
     let (services, domain) = (&node.services, Domain::new("other.test").unwrap());
     services.directory.change(AddDomain { domain }).await.unwrap();
     let (bob, password) = (address(BOTH[1]), Secret::new(PASSWORD.to_owned()));
@@ -38,13 +38,19 @@ async fn smtp_refuses_a_message_only_if_the_filters_of_all_recipients_do() {
     assert!(deliver(&mut client, BOTH, "\r\nWORST").await.starts_with("250 "));
     let records = logged(&node.services, BOTH[0]).await;
     let screened = Vec::from_iter(records.iter().filter_map(|record| record.screened.as_deref()));
-    let found = "spamd: score 20.0 of 5.0 A_RULE";
-    assert_eq!(screened, [format!("refused; {found}"), format!("junk; {found}")]);
+    let expected_finding = "spamd: score 20.0 of 5.0 A_RULE";
+    assert_eq!(
+        screened,
+        [
+            format!("refused; {expected_finding}"),
+            format!("junk; {expected_finding}")
+        ]
+    );
     assert!(!inbox(&node.services, BOTH[1]).await[0].contains("spamd"));
-    let asked = &spamd.requests.lock().unwrap()[0];
+    let request = &spamd.requests.lock().unwrap()[0];
     assert!(
-        asked.contains("<ann@example.org>\r\nReceived: from client.example"),
-        "{asked}"
+        request.contains("<ann@example.org>\r\nReceived: from client.example"),
+        "{request}"
     );
 }
 

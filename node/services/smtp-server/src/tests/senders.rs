@@ -1,25 +1,25 @@
 //! Tests of how sender checks affect outgoing mail: Junk is not forwarded, and DSNs go only to verified senders.
 
 use mailstore::record::DsnTarget;
-use node_testing::{TestNode, node_that_checks_senders};
+use node_testing::{TestNode, node_with_sender_checks};
 
 use super::other_sites::{all_queued, prefix, queued, recipients, send, unauthenticated_client, with_forwards};
 use super::*;
 
-const FORGED: &str = "From: a@bank.example";
+const FORGED_FROM: &str = "From: a@bank.example";
 
 async fn node() -> TestNode {
     let zone = "7.2.0.192.in-addr.arpa PTR out.far.example\nout.far.example A 192.0.2.7\n\
                 laptop.example A 192.0.2.7\nfar.example TXT v=spf1 ip4:192.0.2.7 -all\n\
                 _dmarc.bank.example TXT v=DMARC1; p=quarantine";
-    with_forwards(node_that_checks_senders(zone, 2).await).await
+    with_forwards(node_with_sender_checks(zone, 2).await).await
 }
 
 #[tokio::test]
 async fn junk_is_forwarded_only_if_it_cannot_be_stored_or_refused() {
     let node = node().await;
     let mut client = unauthenticated_client(&node).await;
-    let mut reply = async |to| send(&mut client, "<a@far.example>", to, FORGED).await;
+    let mut reply = async |to| send(&mut client, "<a@far.example>", to, FORGED_FROM).await;
     assert!(reply(&["<user1@demo.test>"]).await.starts_with("250 2.0.0 delivered "));
     assert!(reply(&["<team@demo.test>"]).await.starts_with("550 5.7."));
     assert!(all_queued(&node).await.is_empty());
@@ -34,12 +34,12 @@ async fn junk_is_forwarded_only_if_it_cannot_be_stored_or_refused() {
 async fn unauthenticated_sender_gets_dsns_only_if_its_domain_is_confirmed() {
     let node = node().await;
     let mut client = unauthenticated_client(&node).await;
-    for (sender, is_known) in [("<a@far.example>", true), ("<a@other.example>", false)] {
+    for (sender, is_confirmed) in [("<a@far.example>", true), ("<a@other.example>", false)] {
         let reply = send(&mut client, sender, &["<user1@demo.test>"], "From: a@far.example").await;
         let rows = queued(&node, &reply).await;
         assert_eq!(
             matches!(rows[0].message.envelope.dsn_target, DsnTarget::Trusted(_)),
-            is_known
+            is_confirmed
         );
         assert!(!prefix(&rows).contains("X-Spam-Flag"));
     }

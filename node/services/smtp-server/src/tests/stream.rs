@@ -9,7 +9,7 @@ use super::faults::two_groups;
 use super::*;
 
 /// The size of one piece of a message body.
-const PIECE: usize = 256 << 10;
+const PIECE_BYTES: usize = 256 << 10;
 /// The number of lines in a message of 20 MB.
 const LINES: usize = 20_000_000 / 80;
 
@@ -46,7 +46,7 @@ async fn a_message_of_twenty_megabytes_streams_into_both_groups() {
         client.send(line(number).as_bytes()).await;
     }
     // Before the message ends, all of it except the last one or two pieces is durable in each group.
-    let pieces = LINES * 80 / PIECE;
+    let pieces = LINES * 80 / PIECE_BYTES;
     let arrived = tokio::time::timeout(Duration::from_secs(60), async {
         while node.groups.total().blobs < 2 * (pieces - 1) {
             tokio::task::yield_now().await;
@@ -56,8 +56,8 @@ async fn a_message_of_twenty_megabytes_streams_into_both_groups() {
     client.run("C: .\nS: 250 2.0.0 delivered as …").await;
     // At most three pieces for each group were in flight at a time.
     let in_flight = node.groups.total().in_flight_bytes_max;
-    assert!(in_flight > PIECE / 2, "the pieces were counted: {in_flight}");
-    assert!(in_flight <= 2 * 3 * (PIECE + 4_096), "{in_flight}");
+    assert!(in_flight > PIECE_BYTES / 2, "the pieces were counted: {in_flight}");
+    assert!(in_flight <= 2 * 3 * (PIECE_BYTES + 4_096), "{in_flight}");
     for name in ["user1", "user2"] {
         let message = inbox(&node.node.services, name).await.remove(0);
         let (_, body) = message.split_once("\r\n\r\n").expect("a body");
@@ -87,6 +87,6 @@ async fn stalled_groups_apply_backpressure_to_the_client() {
         sent += 1;
     }
     // Four pieces are in flight to the hanging group, the fifth waits for a permit, and a little input is unread.
-    assert!(sent * 80 > 2 * PIECE, "{sent} lines");
-    assert!(sent * 80 < 6 * PIECE, "{sent} lines");
+    assert!(sent * 80 > 2 * PIECE_BYTES, "{sent} lines");
+    assert!(sent * 80 < 6 * PIECE_BYTES, "{sent} lines");
 }

@@ -52,17 +52,17 @@ async fn mail_is_submitted_under_an_own_address_to_this_cluster_alone() {
 async fn submission_requires_the_correct_password() {
     let node = node_with_accounts(2).await;
     let mut client = connect_from(&node.services, Profile::Submission, LOCAL, None);
-    let wrong = plain("", "user1@demo.test", "wrong");
-    let other = plain("user2@demo.test", "user1@demo.test", PASSWORD);
+    let wrong_password = plain("", "user1@demo.test", "wrong");
+    let other_identity = plain("user2@demo.test", "user1@demo.test", PASSWORD);
     let script = format!(
         "S: 220 …
          C: EHLO pc.example
          S# 8
          C: MAIL FROM:<user1@demo.test>
          S: 530 5.7.0 …
-         C: AUTH PLAIN {wrong}
+         C: AUTH PLAIN {wrong_password}
          S: 535 5.7.8 name or password is wrong
-         C: AUTH PLAIN {other}
+         C: AUTH PLAIN {other_identity}
          S: 535 5.7.8 name or password is wrong
          C: AUTH LOGIN
          S: 334 VXNlcm5hbWU6
@@ -101,7 +101,7 @@ async fn i20_auth_is_offered_only_where_it_can_succeed() {
     let mut client = connect_from(
         &node.services,
         Profile::Submission,
-        Peer::Ip(ELSEWHERE.into()),
+        Peer::Ip(REMOTE_IP.into()),
         Some(&tls),
     );
     client.run("S: 220 …\nC: EHLO pc.example\nS# 7\nS: 250 STARTTLS").await;
@@ -137,15 +137,15 @@ async fn i31_a_sender_is_one_of_the_accounts_addresses() {
 #[tokio::test]
 async fn i32_cleartext_password_from_a_remote_client_is_refused() {
     let node = node_with_accounts(1).await;
-    let right = plain("", "user1@demo.test", PASSWORD);
+    let valid_credentials = plain("", "user1@demo.test", PASSWORD);
     let tls = TestTls::new();
     for tls in [None, Some(&tls)] {
-        let mut client = connect_from(&node.services, Profile::Submission, Peer::Ip(ELSEWHERE.into()), tls);
+        let mut client = connect_from(&node.services, Profile::Submission, Peer::Ip(REMOTE_IP.into()), tls);
         client.run("S: 220 …\nC: EHLO pc.example\nS# 7").await;
         if tls.is_some() {
             client.run("S# 1").await;
         }
-        let reply = client.ask(&format!("AUTH PLAIN {right}")).await;
+        let reply = client.ask(&format!("AUTH PLAIN {valid_credentials}")).await;
         assert!(reply.starts_with('5'), "{reply}");
         client.run("C: MAIL FROM:<user1@demo.test>\nS: 530 5.7.0 …").await;
     }

@@ -9,7 +9,7 @@ use super::*;
 async fn starttls_resets_the_session_and_discards_cleartext_input() {
     let node = node_with_accounts(1).await;
     let tls = TestTls::new();
-    let mut client = connect_from(&node.services, Profile::Smtp, Peer::Ip(ELSEWHERE.into()), Some(&tls));
+    let mut client = connect_from(&node.services, Profile::Smtp, Peer::Ip(REMOTE_IP.into()), Some(&tls));
     // A plaintext command that is pipelined after STARTTLS is never answered.
     let script = "S: 220 …
         C: EHLO client.example
@@ -39,7 +39,7 @@ async fn starttls_resets_the_session_and_discards_cleartext_input() {
 #[tokio::test]
 async fn disconnect_during_a_message_stores_nothing() {
     let node = node_with_accounts(1).await;
-    let (mut client, connection) = pair(Peer::Ip(ELSEWHERE.into()), None);
+    let (mut client, connection) = pair(Peer::Ip(REMOTE_IP.into()), None);
     let session = tokio::spawn(serve(connection, super::context(&node.services), Profile::Smtp));
     let script = "S: 220 …
         C: HELO client.example

@@ -16,7 +16,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 use super::{AccountPageState, Action, Fields, Notice, Page, SignedIn, refusal};
-use crate::limits::{OWNERS_CHANGE_WITHIN, OWNERS_LIST_WITHIN};
+use crate::limits::{ACCOUNT_CHANGE_TIMEOUT, APP_PASSWORD_LIST_TIMEOUT};
 
 /// Administrators search their logs for these lines, so the target must not change.
 const TARGET: &str = "node::web::account::change";
@@ -35,18 +35,18 @@ pub(super) struct Owner {
 impl Owner {
     /// Performs the form's action, and renders the account's new state.
     pub(super) async fn serve(self, fields: Fields) -> Page {
-        let done = match fields.action {
+        let result = match fields.action {
             Action::Show => return self.page(None, Some(self.account.clone())),
             Action::ChangePassword => self.change_password(fields.new, &fields.again).await,
-            Action::Make | Action::TakeBack if !self.has_app_passwords => Err(refused(
+            Action::Make | Action::TakeBack if !self.has_app_passwords => Err(refusal_notice(
                 "App passwords come when your administrator runs holdfast upgrade finish.",
             )),
             Action::Make => self.create_app_password(text::trimmed(&fields.name)).await,
             Action::TakeBack => self.revoke_app_password(fields.id).await,
         };
-        let notice = done.unwrap_or_else(|notice| notice);
-        let read = self.state.context.directory.account(self.user.account, Read::Fresh);
-        let account = timeout(OWNERS_LIST_WITHIN, read)
+        let notice = result.unwrap_or_else(|notice| notice);
+        let account_query = self.state.context.directory.account(self.user.account, Read::Fresh);
+        let account = timeout(APP_PASSWORD_LIST_TIMEOUT, account_query)
             .await
             .ok()
             .and_then(Result::ok)
@@ -63,19 +63,21 @@ impl Owner {
         self.state.page(self.user.address.to_string(), notice, signed_in)
     }
 
-    async fn change_password(&self, new: String, again: &str) -> Result<Notice, Notice> {
-        if new != again {
-            return Err(refused("The two new passwords differ."));
+    async fn change_password(&self, new_password: String, confirmation: &str) -> Result<Notice, Notice> {
+        if new_password != confirmation {
+            return Err(refusal_notice("The two new passwords differ."));
         }
-        let (auth, new) = (&self.state.context.auth, Secret::new(new));
-        let credentials = auth.make_credentials(&new).await?;
+        let (auth, new_password) = (&self.state.context.auth, Secret::new(new_password));
+        let credentials = auth.make_credentials(&new_password).await?;
         let address = self.user.address.to_string();
-        let weak = spawn_blocking(move || password_weakness(new.expose(), &address)).await;
-        let advice = match weak.map_err(|_| busy())? {
-            Some(why) if self.state.refuses_weak => {
-                return Err(refused(&format!("The new password {why}. Try some unrelated words.")));
+        let weakness = spawn_blocking(move || password_weakness(new_password.expose(), &address)).await;
+        let advice = match weakness.map_err(|_| busy_notice())? {
+            Some(reason) if self.state.refuses_weak_passwords => {
+                return Err(refusal_notice(&format!(
+                    "The new password {reason}. Try some unrelated words."
+                )));
             }
-            Some(why) => format!(" It {why}: some unrelated words would be safer."),
+            Some(reason) => format!(" It {reason}: some unrelated words would be safer."),
             None => String::new(),
         };
         let (account, version) = (self.user.account, self.user.credential_version);
@@ -95,22 +97,24 @@ impl Owner {
             SetCredentials { account, credentials }.into()
         };
         self.commit(command, "password set by its owner", None).await?;
-        let apps = match self.account.app_passwords.len() {
+        let app_password_note = match self.account.app_passwords.len() {
             0 => "",
             _ => " Your app passwords no longer work: make new ones.",
         };
-        let text = format!("Your password is changed.{advice} Your mail programs will ask for a password again.{apps}");
+        let text = format!(
+            "Your password is changed.{advice} Your mail programs will ask for a password again.{app_password_note}"
+        );
         Ok(Notice::new(StatusCode::OK, text))
     }
 
     async fn create_app_password(&self, name: &str) -> Result<Notice, Notice> {
         if name.is_empty() || name.contains(char::is_control) {
-            return Err(refused(
+            return Err(refusal_notice(
                 "Give the app password a name in one line, such as that of its device.",
             ));
         }
         if name.len() > APP_PASSWORD_NAME_BYTES_MAX {
-            return Err(refused("This name is too long."));
+            return Err(refusal_notice("This name is too long."));
         }
         let (password, credentials) = self.state.context.auth.make_app_password(&self.account).await?;
         let command = AddAppPassword {
@@ -129,7 +133,7 @@ impl Owner {
 
     async fn revoke_app_password(&self, id: u64) -> Result<Notice, Notice> {
         let app = self.account.app_passwords.iter().find(|app| app.id == id);
-        let name = &app.ok_or_else(|| rejected(&Rejection::NoSuchAppPassword))?.name;
+        let name = &app.ok_or_else(|| rejection_notice(&Rejection::NoSuchAppPassword))?.name;
         let (account, id) = (self.user.account, Some(id));
         let command = RemoveAppPasswords { account, id }.into();
         self.commit(command, "app password taken back by its owner", Some(name))
@@ -142,49 +146,52 @@ impl Owner {
 
     /// Commits `command`, and logs `description` unless the change certainly had no effect. `name` is the name of the app
     /// password.
-    async fn commit(&self, command: DirectoryCommand, what: &str, name: Option<&str>) -> Result<(), Notice> {
+    async fn commit(&self, command: DirectoryCommand, description: &str, name: Option<&str>) -> Result<(), Notice> {
         let (account, client) = (&self.user.address, self.client);
-        match timeout(OWNERS_CHANGE_WITHIN, self.state.context.directory.change(command)).await {
+        match timeout(ACCOUNT_CHANGE_TIMEOUT, self.state.context.directory.change(command)).await {
             Ok(Ok(_) | Err(ChangeError::Unreadable(_))) => {
-                tracing::info!(target: TARGET, %account, %client, name, "{what}");
+                tracing::info!(target: TARGET, %account, %client, name, "{description}");
                 Ok(())
             }
-            Ok(Err(ChangeError::Rejected(rejection))) => Err(rejected(&rejection)),
+            Ok(Err(ChangeError::Rejected(rejection))) => Err(rejection_notice(&rejection)),
             Ok(Err(ChangeError::Proposal(ProposeError::Uncertain { .. }))) | Err(_) => {
-                tracing::info!(target: TARGET, %account, %client, name, "outcome unknown: {what}");
+                tracing::info!(target: TARGET, %account, %client, name, "outcome unknown: {description}");
                 let text = "The servers cannot tell yet whether your change was made. Sign in again in a few minutes, and look.";
                 Err(Notice::new(StatusCode::GATEWAY_TIMEOUT, text))
             }
-            Ok(Err(ChangeError::Proposal(_))) => Err(busy()),
+            Ok(Err(ChangeError::Proposal(_))) => Err(busy_notice()),
         }
     }
 }
 
-fn refused(why: &str) -> Notice {
-    Notice::new(StatusCode::UNPROCESSABLE_ENTITY, format!("{why} Nothing was changed."))
+fn refusal_notice(reason: &str) -> Notice {
+    Notice::new(
+        StatusCode::UNPROCESSABLE_ENTITY,
+        format!("{reason} Nothing was changed."),
+    )
 }
 
-fn busy() -> Notice {
+fn busy_notice() -> Notice {
     let text = "This cannot be done at the moment. Nothing was changed. Try again later.";
     Notice::new(StatusCode::SERVICE_UNAVAILABLE, text)
 }
 
-fn rejected(rejection: &Rejection) -> Notice {
+fn rejection_notice(rejection: &Rejection) -> Notice {
     match rejection {
-        Rejection::AppPasswordExists => refused("You have an app password of this name already."),
-        Rejection::NoSuchAppPassword => refused("This app password is gone already."),
-        Rejection::TooMany { .. } => refused(&format!(
+        Rejection::AppPasswordExists => refusal_notice("You have an app password of this name already."),
+        Rejection::NoSuchAppPassword => refusal_notice("This app password is gone already."),
+        Rejection::TooMany { .. } => refusal_notice(&format!(
             "You have {APP_PASSWORDS_MAX} app passwords. Take one back first."
         )),
-        _ => refused("Somebody has changed your account just now."),
+        _ => refusal_notice("Somebody has changed your account just now."),
     }
 }
 
 impl From<CredentialError> for Notice {
     fn from(error: CredentialError) -> Self {
         match error {
-            CredentialError::Invalid(why) => refused(&format!("The new password does not do: {why}.")),
-            CredentialError::Busy | CredentialError::NoRandomness => busy(),
+            CredentialError::Invalid(reason) => refusal_notice(&format!("The new password does not do: {reason}.")),
+            CredentialError::Busy | CredentialError::NoRandomness => busy_notice(),
         }
     }
 }

@@ -10,7 +10,7 @@ use node_testing::{OtherNode, PASSWORD, TestServices, node_with_lists, node_with
 use super::*;
 
 const CLIENT: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(192, 0, 2, 1));
-const GOOD: &str = "kettle-on-a-blue-moor";
+const STRONG_PASSWORD: &str = "kettle-on-a-blue-moor";
 
 /// Posts a form of `user1` as a browser would from `site`, and returns the status and text of the response. Weak passwords are
 /// refused.
@@ -61,19 +61,19 @@ fn change_to(new: &str, again: &str) -> String {
 #[tokio::test]
 async fn app_password_is_shown_once_cannot_sign_in_and_can_be_revoked() {
     let node = node_with_scram(1).await;
-    let (services, other) = (&node.services, OtherNode::of(&node));
-    let made = post(services, PASSWORD, "action=make&name=%3Cb%3E%22phone").await;
-    assert_response(&made, 200, "&#60;b&#62;&#34;phone");
-    assert!(!made.1.contains("<b>"));
+    let (services, other) = (&node.services, OtherNode::sharing_groups_with(&node));
+    let created = post(services, PASSWORD, "action=make&name=%3Cb%3E%22phone").await;
+    assert_response(&created, 200, "&#60;b&#62;&#34;phone");
+    assert!(!created.1.contains("<b>"));
     let (secret, id) = (
-        between(&made.1, "\"secret\">", '<'),
-        between(&made.1, "<option value=\"", '"'),
+        between(&created.1, "\"secret\">", '<'),
+        between(&created.1, "<option value=\"", '"'),
     );
     assert_response(&post(services, secret, "").await, 403, "App passwords do not work");
     assert!(can_log_in(services, secret).await, "though it was wrong on the page");
     let listed = post(&other.services, PASSWORD, "").await;
     assert!(listed.1.contains("phone") && !listed.1.contains(secret));
-    for (name, why) in [
+    for (name, expected_error) in [
         ("+%3Cb%3E%22phone", "of this name already"),
         ("+", "a name in one line"),
         ("a%0Ab", "a name in one line"),
@@ -82,28 +82,32 @@ async fn app_password_is_shown_once_cannot_sign_in_and_can_be_revoked() {
         assert_response(
             &post(services, PASSWORD, &format!("action=make&name={name}")).await,
             422,
-            why,
+            expected_error,
         );
     }
-    let take_back = format!("action=take-back&id={id}");
-    assert_response(&post(&other.services, PASSWORD, &take_back).await, 200, "You have none");
+    let revoke_form = format!("action=take-back&id={id}");
+    assert_response(
+        &post(&other.services, PASSWORD, &revoke_form).await,
+        200,
+        "You have none",
+    );
     assert!(!can_log_in(services, secret).await);
-    assert_response(&post(services, PASSWORD, &take_back).await, 422, "gone already");
+    assert_response(&post(services, PASSWORD, &revoke_form).await, 422, "gone already");
 }
 
 #[tokio::test]
 async fn new_password_must_be_strong_and_revokes_app_passwords() {
     let node = node_with_scram(1).await;
     let services = &node.services;
-    let made = post(services, PASSWORD, "action=make&name=phone").await;
-    for (fields, why) in [
-        (change_to(GOOD, "other"), "differ"),
+    let created = post(services, PASSWORD, "action=make&name=phone").await;
+    for (fields, expected_error) in [
+        (change_to(STRONG_PASSWORD, "other"), "differ"),
         (change_to("", ""), "must not be empty"),
         (change_to("qwertyuiop", "qwertyuiop"), "easy to guess"),
     ] {
-        assert_response(&post(services, PASSWORD, &fields).await, 422, why);
+        assert_response(&post(services, PASSWORD, &fields).await, 422, expected_error);
     }
-    let change = change_to(GOOD, GOOD);
+    let change = change_to(STRONG_PASSWORD, STRONG_PASSWORD);
     assert_response(&post(services, "wrong", &change).await, 403, "password is wrong");
     for site in ["cross-site", "same-site"] {
         assert_response(&post_from(site, services, PASSWORD, &change).await, 403, "another site");
@@ -112,9 +116,9 @@ async fn new_password_must_be_strong_and_revokes_app_passwords() {
     assert!(can_log_in(services, PASSWORD).await);
     let changed = post(services, PASSWORD, &change).await;
     assert_response(&changed, 200, "Your app passwords no longer work");
-    assert!(!changed.1.contains(GOOD));
-    assert!(can_log_in(services, GOOD).await && !can_log_in(services, PASSWORD).await);
-    assert!(!can_log_in(services, between(&made.1, "\"secret\">", '<')).await);
+    assert!(!changed.1.contains(STRONG_PASSWORD));
+    assert!(can_log_in(services, STRONG_PASSWORD).await && !can_log_in(services, PASSWORD).await);
+    assert!(!can_log_in(services, between(&created.1, "\"secret\">", '<')).await);
 }
 
 #[tokio::test]
@@ -128,14 +132,18 @@ async fn enabled_owner_can_change_password_below_app_password_level() {
         "holdfast upgrade finish",
     );
     assert_response(
-        &post(services, PASSWORD, &change_to(GOOD, GOOD)).await,
+        &post(services, PASSWORD, &change_to(STRONG_PASSWORD, STRONG_PASSWORD)).await,
         200,
         "is changed",
     );
     let record = services.directory.login_record("user1", Read::Fresh).await.unwrap();
     let account = record.unwrap().account;
     services.directory.change(DisableAccount { account }).await.unwrap();
-    assert_response(&post(services, GOOD, "").await, 403, "This account is disabled");
+    assert_response(
+        &post(services, STRONG_PASSWORD, "").await,
+        403,
+        "This account is disabled",
+    );
     assert_response(&post(services, PASSWORD, "").await, 403, "password is wrong");
 }
 
@@ -153,8 +161,8 @@ fn without_sec_fetch_site_the_origin_has_to_be_this_host() {
         if let Some(origin) = origin {
             headers.insert("origin", origin.parse().unwrap());
         }
-        let of_http_2 = Uri::from_static("https://mail.a.org:8443/account");
-        assert_eq!(is_from_another_site(&headers, &of_http_2), is_foreign, "{origin:?}");
+        let http2_uri = Uri::from_static("https://mail.a.org:8443/account");
+        assert_eq!(is_from_another_site(&headers, &http2_uri), is_foreign, "{origin:?}");
         headers.insert("host", "mail.a.org:8443".parse().unwrap());
         assert_eq!(
             is_from_another_site(&headers, &Uri::from_static("/account")),

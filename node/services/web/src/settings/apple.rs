@@ -11,7 +11,7 @@ use base64::engine::general_purpose::STANDARD;
 use serde::Deserialize;
 
 use super::{Server, address, cms, ensure_served};
-use crate::{ErrorPage, Site, rendered};
+use crate::{ErrorPage, Site, render};
 
 #[derive(Deserialize)]
 pub(super) struct ProfileQuery {
@@ -54,22 +54,23 @@ pub(super) async fn handle(
 ) -> Result<impl IntoResponse, ErrorPage> {
     let address = address(&query.emailaddress)?;
     ensure_served(&site, address.domain()).await?;
-    let [incoming, outgoing] = [false, true].map(|wanted| site.servers.iter().find(|one| one.is_outgoing() == wanted));
+    let [incoming, outgoing] =
+        [false, true].map(|is_outgoing| site.servers.iter().find(|server| server.is_outgoing() == is_outgoing));
     let missing_servers = "A profile needs servers for reading and for sending, and this service does not have both.";
     let (incoming, outgoing) = incoming
         .zip(outgoing)
         .ok_or_else(|| ErrorPage::new(StatusCode::NOT_FOUND, missing_servers))?;
-    let profile = rendered(&Profile {
+    let profile = render(&Profile {
         name: site.name().as_str(),
         address: address.to_string(),
         incoming,
         outgoing,
         authority: site
             .needed_authority()
-            .map(|needed| STANDARD.encode(&needed.certificate)),
+            .map(|authority_certificate| STANDARD.encode(&authority_certificate.certificate)),
     });
     let signer = site.certificate.for_name(Some(site.name().as_str()));
-    let signed = cms::sign(profile.as_bytes(), &signer.certified);
+    let signed = cms::sign(profile.as_bytes(), &signer.certified_key);
     let headers = [
         (header::CONTENT_TYPE, "application/x-apple-aspen-config"),
         (

@@ -11,7 +11,7 @@ use serde::Deserialize;
 
 use super::{Server, XML, address, ensure_served};
 use crate::redirect::requested_host;
-use crate::{ErrorPage, Site, rendered};
+use crate::{ErrorPage, Site, render};
 
 #[derive(Deserialize)]
 pub(super) struct ConfigQuery {
@@ -20,7 +20,7 @@ pub(super) struct ConfigQuery {
 
 #[derive(Template)]
 #[template(path = "autoconfig.xml")]
-struct Answer<'a> {
+struct AutoconfigResponse<'a> {
     domain: &'a Domain,
     servers: &'a [Server],
 }
@@ -33,23 +33,23 @@ pub(super) async fn handle(
 ) -> Result<impl IntoResponse, ErrorPage> {
     let domain = match query.emailaddress {
         Some(text) => address(&text)?.domain().clone(),
-        None => requested_host(&uri, &headers).map_or_else(|| site.name().clone(), without_label),
+        None => requested_host(&uri, &headers).map_or_else(|| site.name().clone(), strip_autoconfig_label),
     };
     // A client that omits the address and was redirected from HTTP can only send the service's name as the host.
-    if !site.local.config.service.all_names().contains(&domain) {
+    if !site.node.config.service.all_names().contains(&domain) {
         ensure_served(&site, &domain).await?;
     }
     let servers = &site.servers;
     Ok((
         XML,
-        rendered(&Answer {
+        render(&AutoconfigResponse {
             domain: &domain,
             servers,
         }),
     ))
 }
 
-fn without_label(name: Domain) -> Domain {
+fn strip_autoconfig_label(name: Domain) -> Domain {
     let domain = name.as_str().strip_prefix("autoconfig.");
     domain.and_then(|domain| Domain::new(domain).ok()).unwrap_or(name)
 }

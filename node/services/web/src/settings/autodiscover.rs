@@ -12,11 +12,11 @@ use quick_xml::escape::unescape;
 use quick_xml::events::Event;
 
 use super::{Server, XML, address, ensure_served};
-use crate::{ErrorPage, Site, rendered};
+use crate::{ErrorPage, Site, render};
 
 #[derive(Template)]
 #[template(path = "autodiscover.xml")]
-struct Answer<'a> {
+struct AutodiscoverResponse<'a> {
     /// The login name, or the protocol's error code with a text.
     outcome: Result<String, (u16, String)>,
     servers: &'a [Server],
@@ -24,16 +24,16 @@ struct Answer<'a> {
 
 /// The protocol reports errors in the body, with status 200.
 pub(super) async fn handle(State(site): State<Arc<Site>>, body: Bytes) -> Response {
-    let outcome = login(&site, &body).await.map_err(|refusal| match refusal.status {
+    let outcome = login_name(&site, &body).await.map_err(|refusal| match refusal.status {
         StatusCode::NOT_FOUND => (500, refusal.text),
         StatusCode::BAD_REQUEST => (600, refusal.text),
         _ => (603, refusal.text),
     });
     let servers = &site.servers;
-    (XML, rendered(&Answer { outcome, servers })).into_response()
+    (XML, render(&AutodiscoverResponse { outcome, servers })).into_response()
 }
 
-async fn login(site: &Site, body: &[u8]) -> Result<String, ErrorPage> {
+async fn login_name(site: &Site, body: &[u8]) -> Result<String, ErrorPage> {
     let request = String::from_utf8_lossy(body);
     if element(&request, "AcceptableResponseSchema").is_some_and(|schema| schema.contains("mobilesync")) {
         return Err(ErrorPage::new(
@@ -67,12 +67,12 @@ mod tests {
 
     #[test]
     fn address_element_matches_any_spelling_without_entity_expansion() {
-        let found = |xml: &str| element(xml, "EMailAddress");
+        let address_in = |xml: &str| element(xml, "EMailAddress");
         let request = "\u{feff}<A><!-- <EMailAddress> --><a:EmailAddress>r&amp;d@a.org</a:EmailAddress></A>";
-        assert_eq!(found(request).as_deref(), Some("r&d@a.org"));
+        assert_eq!(address_in(request).as_deref(), Some("r&d@a.org"));
         let entity = "<!DOCTYPE A [<!ENTITY e 'ann@a.org'>]><EMailAddress>&e;</EMailAddress>";
-        for wrong in ["", "<EMailAddress>ann@a.org", entity, &"<a>".repeat(5_000)] {
-            assert_eq!(found(wrong), None);
+        for invalid in ["", "<EMailAddress>ann@a.org", entity, &"<a>".repeat(5_000)] {
+            assert_eq!(address_in(invalid), None);
         }
     }
 }

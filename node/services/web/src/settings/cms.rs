@@ -42,8 +42,8 @@ const SCHEMES: [(SignatureScheme, &digest::Algorithm, Oid, Oid); 3] = [
 
 /// Returns the document with its signature and the chain, in DER, or `None` for an unsupported key type.
 pub(super) fn sign(document: &[u8], key: &CertifiedKey) -> Option<Vec<u8>> {
-    let chosen = |scheme: &'static (SignatureScheme, _, _, _)| Some((key.key.choose_scheme(&[scheme.0])?, *scheme));
-    let (signer, (_, hash, hash_name, signature_name)) = SCHEMES.iter().find_map(chosen)?;
+    let try_scheme = |scheme: &'static (SignatureScheme, _, _, _)| Some((key.key.choose_scheme(&[scheme.0])?, *scheme));
+    let (signer, (_, hash, hash_oid, signature_oid)) = SCHEMES.iter().find_map(try_scheme)?;
     let (_, certificate) = parse_x509_certificate(key.cert.first()?).ok()?;
     let attributes = [
         attribute(CONTENT_TYPE, |value| value.write_oid(&oid(DATA))),
@@ -51,7 +51,7 @@ pub(super) fn sign(document: &[u8], key: &CertifiedKey) -> Option<Vec<u8>> {
             value.write_bytes(digest(hash, document).as_ref())
         }),
     ];
-    let signature = signer.sign(&construct_der(|out| set(out, &attributes))).ok()?;
+    let signature = signer.sign(&construct_der(|out| write_set(out, &attributes))).ok()?;
     let signer_info = construct_der(|out| {
         out.write_sequence(|info| {
             info.next().write_u8(1);
@@ -59,21 +59,21 @@ pub(super) fn sign(document: &[u8], key: &CertifiedKey) -> Option<Vec<u8>> {
                 id.next().write_der(certificate.issuer().as_raw());
                 id.next().write_bigint_bytes(certificate.raw_serial(), true);
             });
-            info.next().write_der(&algorithm(hash_name));
+            info.next().write_der(&algorithm(hash_oid));
             info.next()
-                .write_tagged_implicit(Tag::context(0), |out| set(out, &attributes));
-            info.next().write_der(&algorithm(signature_name));
+                .write_tagged_implicit(Tag::context(0), |out| write_set(out, &attributes));
+            info.next().write_der(&algorithm(signature_oid));
             info.next().write_bytes(&signature);
         });
     });
     Some(content(SIGNED_DATA, |out| {
         out.write_sequence(|data| {
             data.next().write_u8(1);
-            set(data.next(), &[algorithm(hash_name)]);
+            write_set(data.next(), &[algorithm(hash_oid)]);
             data.next().write_der(&content(DATA, |out| out.write_bytes(document)));
             data.next()
-                .write_tagged_implicit(Tag::context(0), |out| set(out, &key.cert));
-            set(data.next(), &[signer_info]);
+                .write_tagged_implicit(Tag::context(0), |out| write_set(out, &key.cert));
+            write_set(data.next(), &[signer_info]);
         });
     }))
 }
@@ -83,11 +83,11 @@ fn oid(numbers: Oid) -> ObjectIdentifier {
 }
 
 /// Encodes a sequence that begins with an object identifier.
-fn oid_sequence(name: Oid, rest: impl FnOnce(&mut yasna::DERWriterSeq<'_>)) -> Vec<u8> {
+fn oid_sequence(name: Oid, write_rest: impl FnOnce(&mut yasna::DERWriterSeq<'_>)) -> Vec<u8> {
     construct_der(|out| {
         out.write_sequence(|parts| {
             parts.next().write_oid(&oid(name));
-            rest(parts);
+            write_rest(parts);
         });
     })
 }
@@ -102,14 +102,14 @@ fn algorithm(name: Oid) -> Vec<u8> {
 }
 
 fn attribute(name: Oid, value: impl FnOnce(DERWriter<'_>)) -> Vec<u8> {
-    oid_sequence(name, |parts| set(parts.next(), &[construct_der(value)]))
+    oid_sequence(name, |parts| write_set(parts.next(), &[construct_der(value)]))
 }
 
 fn content(kind: Oid, value: impl FnOnce(DERWriter<'_>)) -> Vec<u8> {
     oid_sequence(kind, |parts| parts.next().write_tagged(Tag::context(0), value))
 }
 
-fn set(out: DERWriter<'_>, members: &[impl AsRef<[u8]>]) {
+fn write_set(out: DERWriter<'_>, members: &[impl AsRef<[u8]>]) {
     out.write_set_of(|set| members.iter().for_each(|member| set.next().write_der(member.as_ref())));
 }
 
@@ -135,8 +135,8 @@ mod tests {
         };
         let verified = |signed: &[u8]| {
             fs::write(dir.path().join("signed"), signed).unwrap();
-            let ended = openssl("cms -verify -inform DER -in signed -CAfile a.pem");
-            ended.status.success().then_some(ended.stdout)
+            let output = openssl("cms -verify -inform DER -in signed -CAfile a.pem");
+            output.status.success().then_some(output.stdout)
         };
         for kind in ["rsa:2048", "ec -pkeyopt group:P-256", "ec -pkeyopt group:P-384"] {
             openssl(&format!(
@@ -146,8 +146,8 @@ mod tests {
             let key = CertifiedKey::from_der(chain, key, &default_provider()).unwrap();
             let mut signed = sign(b"document", &key).unwrap();
             assert_eq!(verified(&signed).as_deref(), Some(b"document".as_slice()), "{kind}");
-            let at = signed.windows(8).position(|part| part == b"document").unwrap();
-            signed[at] = b'D';
+            let offset = signed.windows(8).position(|part| part == b"document").unwrap();
+            signed[offset] = b'D';
             assert_eq!(verified(&signed), None, "{kind}");
         }
     }

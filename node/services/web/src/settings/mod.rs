@@ -53,7 +53,7 @@ pub(super) fn servers(config: &ServiceConfig, node: &NodeConfig) -> Vec<Server> 
         let listener = secure.unwrap_or(clear);
         Some(Server {
             service,
-            host: config.name_for(MailRole::of(listener)?).clone(),
+            host: config.name_for(MailRole::for_listener(listener)?).clone(),
             port: node.listeners.get(&listener)?.port,
             is_tls: secure.is_some(),
         })
@@ -82,15 +82,15 @@ impl Server {
 /// Parses an address that a user entered.
 fn address(text: &str) -> Result<Address, ErrorPage> {
     // XML cannot represent these two characters.
-    let is_text = !text.contains(['\u{fffe}', '\u{ffff}']);
-    let address = Address::new(text.trim()).ok().filter(|_| is_text);
-    let wrong = "This is no mail address. Type it in full, as in name@example.org.";
-    address.ok_or_else(|| ErrorPage::new(StatusCode::BAD_REQUEST, wrong))
+    let is_xml_safe = !text.contains(['\u{fffe}', '\u{ffff}']);
+    let address = Address::new(text.trim()).ok().filter(|_| is_xml_safe);
+    let error_text = "This is no mail address. Type it in full, as in name@example.org.";
+    address.ok_or_else(|| ErrorPage::new(StatusCode::BAD_REQUEST, error_text))
 }
 
 /// Rejects a domain that the cluster does not serve.
 async fn ensure_served(site: &Site, domain: &Domain) -> Result<(), ErrorPage> {
-    let busy = |_| {
+    let unavailable = |_| {
         ErrorPage::new(
             StatusCode::SERVICE_UNAVAILABLE,
             "The settings cannot be read now. Try again later.",
@@ -98,7 +98,12 @@ async fn ensure_served(site: &Site, domain: &Domain) -> Result<(), ErrorPage> {
     };
     let mut after = None;
     loop {
-        let mut page = site.context.directory.domains(after, Read::Local).await.map_err(busy)?;
+        let mut page = site
+            .context
+            .directory
+            .domains(after, Read::Local)
+            .await
+            .map_err(unavailable)?;
         if page.rows.iter().any(|row| row.domain == *domain) {
             return Ok(());
         }
@@ -106,7 +111,7 @@ async fn ensure_served(site: &Site, domain: &Domain) -> Result<(), ErrorPage> {
             .rows
             .pop()
             .map(|row| row.domain)
-            .filter(|last| page.more && last < domain);
+            .filter(|last| page.has_more && last < domain);
         if after.is_none() {
             let text = format!("This service has no mailboxes for {domain}. Check the address for typing errors.");
             return Err(ErrorPage::new(StatusCode::NOT_FOUND, text));
@@ -136,7 +141,9 @@ mod tests {
         "#;
         let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), file).unwrap();
         let servers = servers(&config.service, &config.nodes[0]);
-        let best = servers.iter().map(|one| (one.host.as_str(), one.port, one.is_tls));
-        assert!(best.eq([("mail.a.org", 1_993, true), ("smtp.a.org", 587, false)]));
+        let endpoints = servers
+            .iter()
+            .map(|server| (server.host.as_str(), server.port, server.is_tls));
+        assert!(endpoints.eq([("mail.a.org", 1_993, true), ("smtp.a.org", 587, false)]));
     }
 }

@@ -7,7 +7,7 @@ use replication::{AppliedAt, StateTxn};
 use super::add_shelf::ensure_new;
 use super::remove::Removal;
 use super::{AddedShelf, ChangeReply, already_exists, ensure_at_most, existing_node, load_topology, record_change};
-use crate::limits::{MACHINE_TEXT_BYTES_MAX, NAME_BYTES_MAX, NODES_EVER_MAX};
+use crate::limits::{LIFETIME_NODES_MAX, MACHINE_TEXT_BYTES_MAX, NAME_BYTES_MAX};
 use crate::query::Topology;
 use crate::record::{Node, NodeAddress};
 use crate::rejection::{CommandError, Rejection};
@@ -37,9 +37,9 @@ impl AddNode {
     pub(in crate::command) fn apply(
         &self,
         txn: &mut StateTxn<'_>,
-        at: &AppliedAt,
+        applied: &AppliedAt,
     ) -> Result<ChangeReply, CommandError> {
-        let topology = load_topology(txn, at)?;
+        let topology = load_topology(txn, applied)?;
         if existing_node(&topology, self.node).is_ok_and(|node| node.name == self.name)
             && self.replaces != Some(self.node)
         {
@@ -83,7 +83,7 @@ impl AddNode {
             });
         }
         let lifetime_count = topology.nodes.len() + topology.removed_nodes.len();
-        ensure_at_most("nodes that a cluster ever had", lifetime_count + 1, NODES_EVER_MAX)?;
+        ensure_at_most("nodes that a cluster ever had", lifetime_count + 1, LIFETIME_NODES_MAX)?;
         ensure_at_most("octets of a name", self.name.len(), NAME_BYTES_MAX)?;
         ensure_host(&self.address)?;
         let is_same =
@@ -111,9 +111,9 @@ impl SetAddress {
     pub(in crate::command) fn apply(
         &self,
         txn: &mut StateTxn<'_>,
-        at: &AppliedAt,
+        applied: &AppliedAt,
     ) -> Result<ChangeReply, CommandError> {
-        let topology = load_topology(txn, at)?;
+        let topology = load_topology(txn, applied)?;
         let mut record = existing_node(&topology, self.node)?.clone();
         ensure_host(&self.address)?;
         if record.address.as_ref() == Some(&self.address) {

@@ -6,7 +6,7 @@ use placement::Labels;
 use replication::{AppliedAt, StateTxn};
 
 use super::{ChangeReply, already_exists, ensure_at_most, existing_node, load_topology, record_change, shelves_of};
-use crate::limits::{MACHINE_TEXT_BYTES_MAX, NAME_BYTES_MAX, SHELVES_EVER_MAX};
+use crate::limits::{LIFETIME_SHELVES_MAX, MACHINE_TEXT_BYTES_MAX, NAME_BYTES_MAX};
 use crate::query::Topology;
 use crate::record::{Shelf, ShelfAttributes};
 use crate::rejection::{CommandError, Rejection};
@@ -41,21 +41,23 @@ impl AddShelf {
     pub(in crate::command) fn apply(
         &self,
         txn: &mut StateTxn<'_>,
-        at: &AppliedAt,
+        applied: &AppliedAt,
     ) -> Result<ChangeReply, CommandError> {
-        let topology = load_topology(txn, at)?;
+        let topology = load_topology(txn, applied)?;
         existing_node(&topology, self.node)?;
         let AddedShelf {
             id,
             name,
-            attributes: traits,
+            attributes: new_attributes,
         } = &self.shelf;
         match shelves_of(&topology, self.node).find(|info| info.id == *id && info.record.name == *name) {
-            Some(current) if current.record.attributes.as_ref() == Some(traits) => return Ok(ChangeReply::Done),
+            Some(current) if current.record.attributes.as_ref() == Some(new_attributes) => {
+                return Ok(ChangeReply::Done);
+            }
             Some(current) => {
                 self.shelf.ensure_lengths()?;
                 let record = Shelf {
-                    attributes: Some(traits.clone()),
+                    attributes: Some(new_attributes.clone()),
                     ..current.record.clone()
                 };
                 rows::write(txn, key::shelf(*id), &record);
@@ -96,24 +98,24 @@ pub(super) fn ensure_new(topology: &Topology, node: NodeId, shelves: &[AddedShel
     ensure_at_most(
         "shelves that a cluster ever had",
         lifetime_count + shelves.len(),
-        SHELVES_EVER_MAX,
+        LIFETIME_SHELVES_MAX,
     )?;
-    for (at, shelf) in shelves.iter().enumerate() {
+    for (index, shelf) in shelves.iter().enumerate() {
         shelf.ensure_lengths()?;
         if let Some(removed) = topology.removed_shelves.iter().find(|removed| removed.id == shelf.id) {
             return Err(Rejection::MachineRemoved {
                 name: removed.name.clone(),
             });
         }
-        let known = topology
+        let existing = topology
             .shelves
             .iter()
             .map(|info| (info.id, info.record.node, &info.record.name));
-        for (id, of, name) in known.chain(shelves[..at].iter().map(|other| (other.id, node, &other.name))) {
+        for (id, owner, name) in existing.chain(shelves[..index].iter().map(|other| (other.id, node, &other.name))) {
             if id == shelf.id {
                 return Err(already_exists("this disk", name));
             }
-            if of == node && *name == shelf.name {
+            if owner == node && *name == shelf.name {
                 return Err(already_exists("this name", name));
             }
         }

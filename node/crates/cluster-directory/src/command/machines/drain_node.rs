@@ -26,9 +26,9 @@ impl DrainNode {
     pub(in crate::command) fn apply(
         &self,
         txn: &mut StateTxn<'_>,
-        at: &AppliedAt,
+        applied: &AppliedAt,
     ) -> Result<ChangeReply, CommandError> {
-        let topology = load_topology(txn, at)?;
+        let topology = load_topology(txn, applied)?;
         existing_node(&topology, self.node)?;
         for info in shelves_of(&topology, self.node) {
             let drain = DrainShelf {
@@ -36,7 +36,7 @@ impl DrainNode {
                 drained: self.drained,
                 accept_risk: self.accept_risk,
             };
-            drain.apply(txn, at)?;
+            drain.apply(txn, applied)?;
         }
         Ok(ChangeReply::Done)
     }

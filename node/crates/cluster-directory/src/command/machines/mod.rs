@@ -30,21 +30,21 @@ use crate::{key, rows};
 
 /// Returns the topology before a command. Rejects the command below [`mail_model::Level::GROWTH`], where older releases cannot
 /// decode it.
-fn load_topology(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Topology, CommandError> {
-    ensure_growth_level(at)?;
+fn load_topology(txn: &StateTxn<'_>, applied: &AppliedAt) -> Result<Topology, CommandError> {
+    ensure_growth_level(applied)?;
     Ok(query::topology(txn)?.ok_or(Rejection::NotBootstrapped)?)
 }
 
 /// Increments the change counter, by which a node identifies the newer of two replies.
-fn record_change(txn: &mut StateTxn<'_>, before: &Topology) -> ChangeReply {
-    let changes = before.machine_changes.unwrap_or(0) + 1;
+fn record_change(txn: &mut StateTxn<'_>, topology: &Topology) -> ChangeReply {
+    let changes = topology.machine_changes.unwrap_or(0) + 1;
     rows::write(txn, key::MACHINE_CHANGES.to_vec(), &changes);
     ChangeReply::Done
 }
 
 fn existing_node(topology: &Topology, node: NodeId) -> Result<&Node, Rejection> {
-    let found = topology.nodes.iter().find(|info| info.id == node);
-    found.map(|info| &info.record).ok_or(Rejection::NoSuchNode { node })
+    let node_info = topology.nodes.iter().find(|info| info.id == node);
+    node_info.map(|info| &info.record).ok_or(Rejection::NoSuchNode { node })
 }
 
 fn shelves_of(topology: &Topology, node: NodeId) -> impl Iterator<Item = &ShelfInfo> {

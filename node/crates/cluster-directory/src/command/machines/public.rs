@@ -29,15 +29,15 @@ impl SetPublicEndpoints {
     pub(in crate::command) fn apply(
         &self,
         txn: &mut StateTxn<'_>,
-        at: &AppliedAt,
+        applied: &AppliedAt,
     ) -> Result<ChangeReply, CommandError> {
-        ensure_one_name_level(at)?;
-        let topology = load_topology(txn, at)?;
+        ensure_one_name_level(applied)?;
+        let topology = load_topology(txn, applied)?;
         let old = existing_node(&topology, self.node)?;
         let entries = self.public.addresses.len() + self.public.ports.len();
         ensure_at_most("public addresses and ports of a node", entries, PUBLIC_ENTRIES_MAX)?;
         let record = Node {
-            public: Some(self.public.clone()),
+            public_endpoints: Some(self.public.clone()),
             ..old.clone()
         };
         if record != *old {
@@ -59,10 +59,10 @@ impl SetFloatingHolder {
     pub(in crate::command) fn apply(
         &self,
         txn: &mut StateTxn<'_>,
-        at: &AppliedAt,
+        applied: &AppliedAt,
     ) -> Result<ChangeReply, CommandError> {
-        ensure_one_name_level(at)?;
-        let topology = load_topology(txn, at)?;
+        ensure_one_name_level(applied)?;
+        let topology = load_topology(txn, applied)?;
         if let Some(holder) = self.next.holder {
             existing_node(&topology, holder)?;
         }

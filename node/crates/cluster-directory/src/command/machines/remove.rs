@@ -31,9 +31,9 @@ impl RemoveNode {
     pub(in crate::command) fn apply(
         &self,
         txn: &mut StateTxn<'_>,
-        at: &AppliedAt,
+        applied: &AppliedAt,
     ) -> Result<ChangeReply, CommandError> {
-        let topology = load_topology(txn, at)?;
+        let topology = load_topology(txn, applied)?;
         if topology.removed_nodes.iter().any(|removed| removed.id == self.node) {
             return Ok(ChangeReply::Done);
         }
@@ -57,9 +57,9 @@ impl RemoveShelf {
     pub(in crate::command) fn apply(
         &self,
         txn: &mut StateTxn<'_>,
-        at: &AppliedAt,
+        applied: &AppliedAt,
     ) -> Result<ChangeReply, CommandError> {
-        let topology = load_topology(txn, at)?;
+        let topology = load_topology(txn, applied)?;
         let shelf = self.shelf;
         if topology.removed_shelves.iter().any(|removed| removed.id == shelf) {
             return Ok(ChangeReply::Done);

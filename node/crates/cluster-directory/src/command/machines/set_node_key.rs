@@ -30,10 +30,10 @@ impl SetNodeKey {
     pub(in crate::command) fn apply(
         &self,
         txn: &mut StateTxn<'_>,
-        at: &AppliedAt,
+        applied: &AppliedAt,
     ) -> Result<ChangeReply, CommandError> {
-        ensure_node_keys_level(at)?;
-        let topology = load_topology(txn, at)?;
+        ensure_node_keys_level(applied)?;
+        let topology = load_topology(txn, applied)?;
         let record = existing_node(&topology, self.node)?;
         if record.key == Some(self.key) {
             return Ok(ChangeReply::Done);

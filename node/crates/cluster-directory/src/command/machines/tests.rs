@@ -22,7 +22,7 @@ fn remove(n: u8, give_up: bool) -> RemoveNode {
 }
 
 /// A second shelf of n1.
-fn second() -> AddShelf {
+fn add_second_shelf() -> AddShelf {
     let shelf = AddedShelf {
         name: "shelf2".to_owned(),
         ..add_node_command(9).shelves.remove(0)
@@ -33,9 +33,9 @@ fn second() -> AddShelf {
     }
 }
 
-fn remove_second() -> RemoveShelf {
+fn remove_second_shelf() -> RemoveShelf {
     RemoveShelf {
-        shelf: second().shelf.id,
+        shelf: add_second_shelf().shelf.id,
         give_up: false,
     }
 }
@@ -50,9 +50,9 @@ fn each_command() -> [DirectoryCommand; 6] {
     [
         add_node_command(4).into(),
         SetAddress { node, address }.into(),
-        second().into(),
+        add_second_shelf().into(),
         drain.into(),
-        remove_second().into(),
+        remove_second_shelf().into(),
         remove(4, false).into(),
     ]
 }
@@ -187,7 +187,7 @@ fn removed_id_is_never_reused_but_its_name_may_be() {
     let mut cluster = cluster();
     each_command().into_iter().for_each(|command| cluster.apply_ok(command));
     assert!(matches!(
-        cluster.apply_rejected(second()),
+        cluster.apply_rejected(add_second_shelf()),
         Rejection::MachineRemoved { .. }
     ));
     let AddNode { node, name, .. } = add_node_command(4);
@@ -198,7 +198,7 @@ fn removed_id_is_never_reused_but_its_name_may_be() {
         }),
         Rejection::MachineRemoved { .. }
     ));
-    let (replica, shelf) = (ReplicaId(4), second().shelf.id);
+    let (replica, shelf) = (ReplicaId(4), add_second_shelf().shelf.id);
     assert!(matches!(
         cluster.apply_rejected(ReplaceReplica { replica, shelf }),
         Rejection::NotReplaceable { .. }
@@ -249,15 +249,15 @@ fn replacement_node_inherits_the_name_and_retires_old_replicas() {
 #[test]
 fn removing_a_replicas_former_shelf_leaves_the_group_intact() {
     let mut cluster = cluster();
-    cluster.apply_ok(second());
+    cluster.apply_ok(add_second_shelf());
     let first = ShelfId([0x11; 16]);
-    let passing = move_to(&mut cluster, ReplicaId(4), second().shelf.id);
+    let moved_replica = move_to(&mut cluster, ReplicaId(4), add_second_shelf().shelf.id);
     assert!(matches!(
-        cluster.apply_rejected(remove_second()),
+        cluster.apply_rejected(remove_second_shelf()),
         Rejection::HoldsReplicas { .. }
     ));
-    move_to(&mut cluster, passing, first);
-    cluster.apply_ok(remove_second());
+    move_to(&mut cluster, moved_replica, first);
+    cluster.apply_ok(remove_second_shelf());
     assert!(is_complete_group(&cluster.topology().assignments(), GroupId(1)));
     let last = RemoveShelf {
         shelf: first,
@@ -273,7 +273,7 @@ fn node_drain_covers_all_shelves_and_survives_a_weight_change() {
         .into_iter()
         .take(4)
         .for_each(|command| cluster.apply_ok(command));
-    let mut heavier = second();
+    let mut heavier = add_second_shelf();
     heavier.shelf.attributes.weight = 200;
     cluster.apply_ok(heavier.clone());
     let shelves = cluster.topology().shelves;

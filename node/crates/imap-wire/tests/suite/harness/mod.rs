@@ -21,9 +21,9 @@ pub(crate) fn selected_transcript(script: &str) {
 }
 
 fn run(mut session: Session, script: &str) {
-    for (at, line) in script.lines().enumerate() {
+    for (index, line) in script.lines().enumerate() {
         let line = line.trim_start();
-        let place = || format!("line {} of the transcript: {line}", at + 1);
+        let location = || format!("line {} of the transcript: {line}", index + 1);
         if line.is_empty() {
             continue;
         }
@@ -31,13 +31,13 @@ fn run(mut session: Session, script: &str) {
         let text = text.strip_prefix(' ').unwrap_or(text);
         match kind {
             "C:" | "C=" => {
-                assert_eq!(session.next_line(), None, "unexpected before {}", place());
+                assert_eq!(session.next_line(), None, "unexpected before {}", location());
                 let end = if kind == "C:" { "\r\n" } else { "" };
                 session.send(format!("{}{end}", unescape(text)).as_bytes());
             }
-            "S:" => assert_eq!(session.next_line().as_deref(), Some(text), "at {}", place()),
-            "S!" => assert!(session.is_closed(), "still open at {}", place()),
-            _ => panic!("what is {}", place()),
+            "S:" => assert_eq!(session.next_line().as_deref(), Some(text), "at {}", location()),
+            "S!" => assert!(session.is_closed(), "still open at {}", location()),
+            _ => panic!("what is {}", location()),
         }
     }
     assert_eq!(session.next_line(), None, "unexpected at the end");

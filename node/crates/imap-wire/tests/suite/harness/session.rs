@@ -5,7 +5,7 @@ use imap_wire::command::{
     CopyCommand, Fetch, FetchItem, ListTarget, Search, SearchKey, SectionItem, SectionText, Store, StoreAction,
 };
 use imap_wire::limits::AppendLimit;
-use imap_wire::response::{self, Capabilities, Code, FetchReply, Found, ListAttribute, Status, StatusValue};
+use imap_wire::response::{self, Capabilities, Code, FetchReply, ListAttribute, SearchResults, Status, StatusValue};
 use imap_wire::{AppendMessage, Command, Event, ImapServer, Numbering, SequenceSet, SessionState, Tag, Tagged};
 use mail_model::{
     FlagSet, InternalDate, LoginExchange, LoginStep, MailboxName, SeqNum, SpecialUse, SystemFlags, Uid, UidValidity,
@@ -132,8 +132,8 @@ impl Session {
 
     fn on_auth_line(&mut self, octets: &[u8]) {
         if let Some(tag) = self.plain.take() {
-            let is_right = read_plain(octets).is_ok_and(|read| read.password.expose() == "secret");
-            return self.logged_in(&tag, is_right);
+            let is_valid = read_plain(octets).is_ok_and(|read| read.password.expose() == "secret");
+            return self.finish_login(&tag, is_valid);
         }
         let Some((tag, mut exchange)) = self.login.take() else {
             panic!("nobody is authenticating")
@@ -144,13 +144,13 @@ impl Session {
                 self.machine.expect_auth_line(tag.clone());
                 self.login = Some((tag, exchange));
             }
-            Ok(LoginStep::Done(read)) => self.logged_in(&tag, read.password.expose() == "secret"),
+            Ok(LoginStep::Done(read)) => self.finish_login(&tag, read.password.expose() == "secret"),
             Err(error) => self.end(&tag, Status::Bad, None, &error.to_string()),
         }
     }
 
-    fn logged_in(&mut self, tag: &Tag, is_right: bool) {
-        if !is_right {
+    fn finish_login(&mut self, tag: &Tag, is_valid: bool) {
+        if !is_valid {
             return self.end(
                 tag,
                 Status::No,
@@ -165,9 +165,9 @@ impl Session {
     fn on_command(&mut self, tag: Tag, command: Command) {
         match command {
             Command::Authenticate(authenticate) => {
-                return self.on_authenticate(tag, &authenticate.mechanism, authenticate.initial);
+                return self.on_authenticate(tag, &authenticate.mechanism, authenticate.initial_response);
             }
-            Command::Login(login) => return self.logged_in(&tag, login.password.expose() == "secret"),
+            Command::Login(login) => return self.finish_login(&tag, login.password.expose() == "secret"),
             Command::Select(_) | Command::Examine(_) => return self.on_select(&tag, &command),
             Command::Copy(copy) => return self.on_copy(&tag, &copy),
             Command::Move(copy) => {
@@ -194,7 +194,7 @@ impl Session {
                     authenticated,
                     starttls: true,
                     mechanisms: &["PLAIN", "LOGIN"],
-                    create_uses: false,
+                    create_special_use: false,
                     condstore: false,
                     metadata: false,
                     append_limit: AppendLimit(APPEND_MAX),
@@ -277,7 +277,7 @@ impl Session {
         response::write_untagged(out, Status::Ok, Some(&Code::Unseen(seq(1))), "first unseen");
         let code = Code::PermanentFlags {
             flags: &flags,
-            more: true,
+            allows_new_keywords: true,
         };
         response::write_untagged(out, Status::Ok, Some(&code), "limited");
         response::write_untagged(out, Status::Ok, Some(&Code::UidValidity(UidValidity::MIN)), "they hold");
@@ -325,13 +325,13 @@ impl Session {
         }
     }
 
-    fn holds(&self, key: &SearchKey, number: u32) -> bool {
+    fn matches_key(&self, key: &SearchKey, number: u32) -> bool {
         let flags = &self.flags[number as usize - 1];
         match key {
             SearchKey::All => true,
-            SearchKey::And(keys) => keys.iter().all(|key| self.holds(key, number)),
-            SearchKey::Or(one, other) => self.holds(one, number) || self.holds(other, number),
-            SearchKey::Not(key) => !self.holds(key, number),
+            SearchKey::And(keys) => keys.iter().all(|key| self.matches_key(key, number)),
+            SearchKey::Or(one, other) => self.matches_key(one, number) || self.matches_key(other, number),
+            SearchKey::Not(key) => !self.matches_key(key, number),
             SearchKey::Has(flag) => flags.system.contains(*flag),
             SearchKey::Lacks(flag) => !flags.system.contains(*flag),
             SearchKey::Sequence(set) => self.numbers(Numbering::Sequence, set).contains(&number),
@@ -342,10 +342,12 @@ impl Session {
     }
 
     fn on_search(&mut self, search: &Search) {
-        let found: Vec<u32> = (1..=3).filter(|number| self.holds(&search.key, *number)).collect();
+        let matching: Vec<u32> = (1..=3)
+            .filter(|number| self.matches_key(&search.key, *number))
+            .collect();
         let shift = if search.numbering == Numbering::Uid { 10 } else { 0 };
-        let numbers: &Vec<u32> = &found.into_iter().map(|number| number + shift).collect();
-        response::write_search(&mut self.out, Found { numbers, modseq: None });
+        let numbers: &Vec<u32> = &matching.into_iter().map(|number| number + shift).collect();
+        response::write_search(&mut self.out, SearchResults { numbers, modseq: None });
     }
 
     fn on_fetch(&mut self, fetch: &Fetch) {
@@ -410,7 +412,7 @@ fn put_section(out: &mut BytesMut, reply: &mut FetchReply, item: &SectionItem) {
     };
     let first = item
         .partial
-        .map_or(0, |partial| partial.first as usize)
+        .map_or(0, |partial| partial.offset as usize)
         .min(octets.len());
     let len = item.partial.map_or(usize::MAX, |partial| partial.len.get() as usize);
     let octets = &octets[first..first.saturating_add(len).min(octets.len())];

@@ -5,8 +5,8 @@ use proptest::prelude::*;
 
 use super::*;
 
-const ADDED: &str = "From: <ann@a.org>\r\nDate: Thu, 01 Jan 1970 00:00:00 +0000\r\nMessage-ID: <1@a.org>\r\n";
-const COMPLETE: &str = "from: bob@a.org\r\nDATE: today\r\nMessage-Id:\r\n <2@a.org>\r\n";
+const ADDED_FIELDS: &str = "From: <ann@a.org>\r\nDate: Thu, 01 Jan 1970 00:00:00 +0000\r\nMessage-ID: <1@a.org>\r\n";
+const COMPLETE_HEADER: &str = "from: bob@a.org\r\nDATE: today\r\nMessage-Id:\r\n <2@a.org>\r\n";
 
 fn additions() -> DefaultFields {
     DefaultFields {
@@ -22,13 +22,13 @@ fn completion() -> MessageRewriter {
 
 /// Also checks that the size of chunks does not matter.
 fn rewrite(new: fn() -> MessageRewriter, message: &[u8]) -> String {
-    let [whole, cut] = [usize::MAX, 7].map(|size| {
+    let [whole, chunked] = [usize::MAX, 7].map(|size| {
         let (mut completion, mut out) = (new(), Vec::new());
         message.chunks(size).for_each(|chunk| completion.push(chunk, &mut out));
         completion.finish(&mut out).unwrap();
         String::from_utf8_lossy(&out).into_owned()
     });
-    assert_eq!(whole, cut);
+    assert_eq!(whole, chunked);
     whole
 }
 
@@ -73,7 +73,7 @@ fn missing_fields_are_added_and_bcc_is_removed() {
         ),
         ("\u{feff}Bcc: c@d\r\nDate: \r\nMessage-ID: <>\r\n\r\n", "", "\r\n"),
     ] {
-        assert_eq!(complete(sent), format!("{before}{ADDED}{after}"));
+        assert_eq!(complete(sent), format!("{before}{ADDED_FIELDS}{after}"));
     }
 }
 
@@ -94,7 +94,7 @@ fn complete_and_signed_messages_are_unchanged() {
             &["Content-Type: message/rfc822\r\n\r\nBcc: c@d\r\n\r\nforwarded"],
         ),
     ] {
-        let message = format!("{COMPLETE}{rest}");
+        let message = format!("{COMPLETE_HEADER}{rest}");
         assert_eq!(complete(&message), message);
     }
 }
@@ -143,20 +143,21 @@ fn line_breaking_never_drops_a_space_or_creates_a_delimiter() {
 
 #[test]
 fn a_large_body_streams_through_and_a_large_header_is_refused() {
-    let many = format!("X: {}\r\n", "x".repeat(900)).repeat(1_200);
-    let message = format!("{COMPLETE}\r\n{many}");
+    let many_fields = format!("X: {}\r\n", "x".repeat(900)).repeat(1_200);
+    let message = format!("{COMPLETE_HEADER}\r\n{many_fields}");
     let (mut streaming, mut out) = (completion(), Vec::new());
     streaming.push(message.as_bytes(), &mut out);
     assert!(out == message.as_bytes());
     let mut refused = completion();
-    refused.push(multipart("mixed", &[&many, "\r\nx"]).as_bytes(), &mut out);
+    refused.push(multipart("mixed", &[&many_fields, "\r\nx"]).as_bytes(), &mut out);
     assert_eq!(refused.finish(&mut out), Err(HeaderTooLarge));
 }
 
 #[test]
 fn header_prepared_for_signing_needs_no_further_rewrite() {
     let (id, name) = ("x".repeat(2_500), "ä".repeat(600));
-    let message = format!("{COMPLETE}Subject: one\r\ntwo\r\nIn-Reply-To: <{id}>\r\nX-Name:  {name}\r\n\r\ntext\r\n");
+    let message =
+        format!("{COMPLETE_HEADER}Subject: one\r\ntwo\r\nIn-Reply-To: <{id}>\r\nX-Name:  {name}\r\n\r\ntext\r\n");
     let completed = rewrite(|| MessageRewriter::for_signing(additions()), message.as_bytes());
     assert!(completed.lines().all(|line| line.len() <= 998), "{completed}");
     assert!(completed.contains("Subject: one\r\n two\r\n"), "{completed}");
@@ -203,7 +204,7 @@ fn name_with_comma_stays_one_author_after_7bit_conversion() {
 #[test]
 fn content_without_7bit_form_is_unchanged_and_keeps_its_label() {
     let labelled = |kind: &str| format!("Content-Type: {kind}\r\n{ENCODING}: 8bit\r\n\r\nä\r\n");
-    for same in [
+    for unchanged_message in [
         "To: jörg@b.org\r\n".to_owned(),
         "To: Jörg <j@b.org>, root\r\n".to_owned(),
         format!(
@@ -216,7 +217,10 @@ fn content_without_7bit_form_is_unchanged_and_keeps_its_label() {
         labelled("message/partial; id=1"),
         labelled("multipart/mixed"),
     ] {
-        assert_eq!(rewrite(MessageRewriter::for_seven_bits, same.as_bytes()), same);
+        assert_eq!(
+            rewrite(MessageRewriter::for_seven_bits, unchanged_message.as_bytes()),
+            unchanged_message
+        );
     }
 }
 
@@ -225,12 +229,15 @@ fn in_forwarded_mail_only_long_lines_change() {
     let forwarded = |message: &str| rewrite(MessageRewriter::for_short_lines, message.as_bytes());
     let long = format!("Bcc: c@d\r\n\r\nä{}\r\n", "x".repeat(3_000));
     let huge_header = format!("X: {}\r\n", "x".repeat(900)).repeat(600);
-    for same in [
+    for unchanged_message in [
         "Bcc: c@d\r\nstray\r\n\r\nä\r\n".to_owned(),
         format!("DKIM-Signature: v=1\r\n{long}"),
         format!("{huge_header}{long}"),
     ] {
-        assert!(forwarded(&same) == same, "{same:.80}");
+        assert!(
+            forwarded(&unchanged_message) == unchanged_message,
+            "{unchanged_message:.80}"
+        );
     }
     let short = forwarded(&long);
     assert!(short.starts_with("Bcc: c@d\r\n") && short.lines().all(|line| line.len() <= 76));
@@ -275,7 +282,7 @@ proptest! {
     fn completion_is_idempotent(
         message in "(\r\n|\r\n\r\n|\r\n--b\r\n|Content-Type: multipart/mixed; boundary=b\r\n|Bcc:|To:|[a=, -]{499}){0,16}"
     ) {
-        let once = complete(&format!("{COMPLETE}X: {message}"));
+        let once = complete(&format!("{COMPLETE_HEADER}X: {message}"));
         prop_assert_eq!(complete(&once), once);
     }
 }

@@ -8,7 +8,7 @@ const DATE: InternalDate = InternalDate {
     offset_minutes: 0,
 };
 
-const UNKNOWN: ReportedRecipient<'static> = ReportedRecipient {
+const UNKNOWN_RECIPIENT: ReportedRecipient<'static> = ReportedRecipient {
     address: "bob@far.example",
     original: None,
     has_copy: false,
@@ -30,16 +30,16 @@ const DSN: Dsn<'static> = Dsn {
     arrived: DATE,
     date: DATE,
     action: DsnAction::Failed,
-    recipients: &[UNKNOWN],
+    recipients: &[UNKNOWN_RECIPIENT],
     remark: None,
 };
 
-const FULL: MessageDsn = MessageDsn {
+const RETURN_FULL: MessageDsn = MessageDsn {
     returned: Some(Returned::Full),
     envelope_id: None,
 };
 
-fn written(notice: Dsn<'_>, message: &[u8]) -> String {
+fn render(notice: Dsn<'_>, message: &[u8]) -> String {
     let beginning = message.get(..notice.original_bytes_needed()).unwrap_or(message);
     String::from_utf8(notice.message(beginning)).unwrap()
 }
@@ -54,7 +54,7 @@ fn types(message: &str) -> Vec<String> {
     reader.finish().parts.iter().map(kind).collect()
 }
 
-const WITH_HEADER: [&str; 4] = [
+const TYPES_WITH_HEADER_ONLY: [&str; 4] = [
     "multipart/report",
     "text/plain",
     "message/delivery-status",
@@ -73,11 +73,11 @@ fn failure_dsn_names_recipient_message_and_reason() {
         reason: "the account has been removed",
         is_reply: false,
         remote: None,
-        ..UNKNOWN
+        ..UNKNOWN_RECIPIENT
     };
     let notice = Dsn {
         dsn: &dsn,
-        recipients: &[UNKNOWN, gone],
+        recipients: &[UNKNOWN_RECIPIENT, gone],
         ..DSN
     };
     let expected = r#"From: Mail delivery <MAILER-DAEMON@mail.demo.test>
@@ -134,21 +134,24 @@ X-Bare: y
 
 --4f2a--
 "#;
-    let text = written(notice, b"Subject: x\r\nX-Bare: y\n\r\nbody\r\n");
+    let text = render(notice, b"Subject: x\r\nX-Bare: y\n\r\nbody\r\n");
     assert_eq!(text, expected.replace('\n', "\r\n"));
-    assert_eq!(types(&text), WITH_HEADER);
+    assert_eq!(types(&text), TYPES_WITH_HEADER_ONLY);
 }
 
 #[test]
 fn only_failure_dsn_returns_the_message_and_only_if_it_fits() {
-    let full = Dsn { dsn: &FULL, ..DSN };
+    let full = Dsn {
+        dsn: &RETURN_FULL,
+        ..DSN
+    };
     let small = "Subject: x\r\n\r\nbody ä\r\n";
-    let text = written(full, small.as_bytes());
+    let text = render(full, small.as_bytes());
     assert_eq!(types(&text)[3], "message/rfc822");
-    assert!(text.contains(small) && text.matches(EIGHT_BIT).count() == 2);
-    assert!(written(full, "Subject: ä\r\n\r\n".as_bytes()).contains("message/global\r\n"));
+    assert!(text.contains(small) && text.matches(EIGHT_BIT_ENCODING_FIELD).count() == 2);
+    assert!(render(full, "Subject: ä\r\n\r\n".as_bytes()).contains("message/global\r\n"));
 
-    let large = small.to_owned() + &"more\r\n".repeat(NOTICE_RETURNED_BYTES_MAX / 6);
+    let large = small.to_owned() + &"more\r\n".repeat(DSN_RETURNED_MESSAGE_BYTES_MAX / 6);
     let action = DsnAction::Delayed { until: DATE };
     for (notice, message) in [
         (full, large),
@@ -156,8 +159,8 @@ fn only_failure_dsn_returns_the_message_and_only_if_it_fits() {
         (full, format!("{small}{}\r\n", "x".repeat(1_000))),
         (Dsn { action, ..full }, small.to_owned()),
     ] {
-        let text = written(notice, message.as_bytes());
-        assert_eq!(types(&text), WITH_HEADER);
+        let text = render(notice, message.as_bytes());
+        assert_eq!(types(&text), TYPES_WITH_HEADER_ONLY);
         assert!(text.ends_with("\r\n\r\nSubject: x\r\n\r\n--4f2a--\r\n"), "{text}");
     }
 }
@@ -171,25 +174,25 @@ fn each_dsn_action_writes_its_status_fields() {
         (DsnAction::Delivered, "Action: delivered"),
         (DsnAction::Expanded, "Action: expanded"),
     ] {
-        assert!(written(Dsn { action, ..DSN }, b"").contains(&format!("\r\n{field}")));
+        assert!(render(Dsn { action, ..DSN }, b"").contains(&format!("\r\n{field}")));
     }
 }
 
 #[test]
 fn remote_reply_text_cannot_inject_fields() {
-    let words = format!(
+    let reply_text = format!(
         "550 x\r\n\r\n--4f2a\r\nAction: delivered\n\u{1b}[2J\u{202e}ä {}",
         "y".repeat(5_000)
     );
     let hostile = ReportedRecipient {
-        reason: &words,
+        reason: &reply_text,
         remote: Some("mx\r\nStatus: 2.0.0"),
         original: Some("rfc822;a\r\nStatus: 2.0.0"),
-        ..UNKNOWN
+        ..UNKNOWN_RECIPIENT
     };
     let recipients = &[hostile];
-    let text = written(Dsn { recipients, ..DSN }, b"");
-    assert_eq!(types(&text), WITH_HEADER);
+    let text = render(Dsn { recipients, ..DSN }, b"");
+    assert_eq!(types(&text), TYPES_WITH_HEADER_ONLY);
     assert!(!text.contains("\nAction: delivered") && !text.contains("\nStatus: 2"));
     assert!(!text.contains("=1B") && !text.contains("=E2=80=AE"), "{text}");
     let is_plain = |line: &str| line.len() <= 998 && line.bytes().all(|byte| matches!(byte, b' '..=b'~'));
@@ -201,10 +204,13 @@ fn dsn_for_utf8_addresses_is_ascii() {
     let address = "ann+ä@b.example";
     let notice = Dsn {
         to: "jörg@a.example",
-        recipients: &[ReportedRecipient { address, ..UNKNOWN }],
+        recipients: &[ReportedRecipient {
+            address,
+            ..UNKNOWN_RECIPIENT
+        }],
         ..DSN
     };
-    let text = written(notice, "Subject: Grüße\r\nCut: of".as_bytes());
+    let text = render(notice, "Subject: Grüße\r\nCut: of".as_bytes());
     assert!(text.is_ascii(), "{text}");
     assert!(text.contains("utf-8; ann\\x{2B}\\x{E4}@b.example\r\n") && text.contains("<ann+=C3=A4@b.example>"));
     assert!(
@@ -226,7 +232,7 @@ fn dsn_for_forwarded_mail_names_the_original_recipient() {
         let forwarded = ReportedRecipient {
             original: Some("rfc822;joe@demo.test"),
             has_copy,
-            ..UNKNOWN
+            ..UNKNOWN_RECIPIENT
         };
         let notice = Dsn {
             recipients: &[forwarded],

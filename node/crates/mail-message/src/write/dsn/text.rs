@@ -3,33 +3,35 @@
 use mail_model::{StatusCode, original_address};
 
 use super::{Dsn, DsnAction, ReportedRecipient};
-use crate::limits::NOTICE_WORDS_BYTES_MAX;
+use crate::limits::DSN_QUOTED_TEXT_BYTES_MAX;
 use crate::write::date::rfc5322_date;
 
 /// The column at which lines are wrapped, if they contain a space.
-const COLUMNS: usize = 72;
+const WRAP_COLUMN: usize = 72;
 
 pub(super) fn subject(dsn: &Dsn<'_>) -> String {
-    let whom = match dsn.recipients {
+    let recipient_label = match dsn.recipients {
         [only] => forwarded_from(only).unwrap_or_else(|| one_line(only.address)),
         all => format!("{} recipients", all.len()),
     };
     let has_copy = dsn.recipients.iter().all(|to| to.has_copy);
     match dsn.action {
-        DsnAction::Failed if has_copy => format!("Your message to {whom} arrived, but could not be forwarded"),
-        DsnAction::Delayed { .. } if has_copy => {
-            format!("Your message to {whom} arrived, but forwarding is delayed")
+        DsnAction::Failed if has_copy => {
+            format!("Your message to {recipient_label} arrived, but could not be forwarded")
         }
-        DsnAction::Failed => format!("Your message was not delivered to {whom}"),
-        DsnAction::Delayed { .. } => format!("Your message to {whom} is delayed"),
-        DsnAction::Relayed | DsnAction::Expanded => format!("Your message to {whom} was passed on"),
-        DsnAction::Delivered => format!("Your message was delivered to {whom}"),
+        DsnAction::Delayed { .. } if has_copy => {
+            format!("Your message to {recipient_label} arrived, but forwarding is delayed")
+        }
+        DsnAction::Failed => format!("Your message was not delivered to {recipient_label}"),
+        DsnAction::Delayed { .. } => format!("Your message to {recipient_label} is delayed"),
+        DsnAction::Relayed | DsnAction::Expanded => format!("Your message to {recipient_label} was passed on"),
+        DsnAction::Delivered => format!("Your message was delivered to {recipient_label}"),
     }
 }
 
 /// The first part, in lines that end with LF.
-pub(super) fn human_readable_part(dsn: &Dsn<'_>, returns_all: bool) -> String {
-    let (what, next) = match dsn.action {
+pub(super) fn human_readable_part(dsn: &Dsn<'_>, returns_full_message: bool) -> String {
+    let (outcome, next_step) = match dsn.action {
         DsnAction::Failed => (
             "could not be delivered to:",
             "This server does not try again.".to_owned(),
@@ -51,33 +53,40 @@ pub(super) fn human_readable_part(dsn: &Dsn<'_>, returns_all: bool) -> String {
             "From there it goes on to other addresses, and no confirmation follows.".to_owned(),
         ),
     };
-    let mut text = format!("Your message of {}\n{what}\n\n", rfc5322_date(dsn.arrived));
+    let mut text = format!("Your message of {}\n{outcome}\n\n", rfc5322_date(dsn.arrived));
     let reason = |to: &ReportedRecipient<'_>| (to.status, to.reason.to_owned(), to.remote.map(str::to_owned));
-    for alike in dsn.recipients.chunk_by(|one, next| reason(one) == reason(next)) {
-        text.extend(alike.iter().map(recipient_lines));
-        text.extend(explanation_lines(&alike[0]).iter().map(|line| format!("    {line}\n")));
+    for same_reason_recipients in dsn
+        .recipients
+        .chunk_by(|one, next_step| reason(one) == reason(next_step))
+    {
+        text.extend(same_reason_recipients.iter().map(recipient_lines));
+        text.extend(
+            explanation_lines(&same_reason_recipients[0])
+                .iter()
+                .map(|line| format!("    {line}\n")),
+        );
         text.push('\n');
     }
-    let enclosed = match returns_all {
+    let enclosed = match returns_full_message {
         true => "The message is attached.",
         false => "The header of the message is attached.",
     };
     let trace = format!("Your administrator finds it under the id {}.", dsn.id);
-    let sentences = [Some(next.as_str()), dsn.remark, Some(enclosed), Some(&trace)];
+    let sentences = [Some(next_step.as_str()), dsn.remark, Some(enclosed), Some(&trace)];
     let lines = sentences.into_iter().flatten().flat_map(wrapped);
     text.extend(lines.map(|line| line + "\n"));
     text
 }
 
 /// The original recipient, if it differs from the final one.
-fn forwarded_from(to: &ReportedRecipient<'_>) -> Option<String> {
-    let original = original_address(to.original?)?;
-    (!original.eq_ignore_ascii_case(to.address)).then(|| one_line(&original))
+fn forwarded_from(recipient: &ReportedRecipient<'_>) -> Option<String> {
+    let original = original_address(recipient.original?)?;
+    (!original.eq_ignore_ascii_case(recipient.address)).then(|| one_line(&original))
 }
 
-fn recipient_lines(to: &ReportedRecipient<'_>) -> String {
-    let address = one_line(to.address);
-    match (forwarded_from(to), to.has_copy) {
+fn recipient_lines(recipient: &ReportedRecipient<'_>) -> String {
+    let address = one_line(recipient.address);
+    match (forwarded_from(recipient), recipient.has_copy) {
         (None, _) => format!("  <{address}>\n"),
         (Some(original), false) => format!("  <{address}>\n  (forwarded from <{original}>)\n"),
         (Some(original), true) => format!("  <{address}>\n  (forwarded from <{original}>, where it did arrive)\n"),
@@ -85,20 +94,20 @@ fn recipient_lines(to: &ReportedRecipient<'_>) -> String {
 }
 
 /// The explanation below a recipient. A local reason is self-explanatory, but a remote reply seldom is.
-fn explanation_lines(to: &ReportedRecipient<'_>) -> Vec<String> {
-    let words = one_line(to.reason);
-    if words.is_empty() {
+fn explanation_lines(recipient: &ReportedRecipient<'_>) -> Vec<String> {
+    let reason_text = one_line(recipient.reason);
+    if reason_text.is_empty() {
         return Vec::new();
     }
-    if !to.is_reply {
-        return wrapped(&format!("Reason: {words}."));
+    if !recipient.is_reply {
+        return wrapped(&format!("Reason: {reason_text}."));
     }
-    let mut lines = explain_status(to.status).map(wrapped).unwrap_or_default();
-    lines.push(match to.remote {
+    let mut lines = explain_status(recipient.status).map(wrapped).unwrap_or_default();
+    lines.push(match recipient.remote {
         Some(name) => format!("The server {} said:", one_line(name)),
         None => "The other server said:".to_owned(),
     });
-    lines.extend(wrapped(&words).iter().map(|line| format!("> {line}")));
+    lines.extend(wrapped(&reason_text).iter().map(|line| format!("> {line}")));
     lines
 }
 
@@ -121,13 +130,13 @@ fn explain_status(StatusCode(class, subject, detail): StatusCode) -> Option<&'st
 
 /// Reduces untrusted text to one short line, without control characters or bidirectional overrides.
 pub(super) fn one_line(text: &str) -> String {
-    let text = &text[..text.floor_char_boundary(NOTICE_WORDS_BYTES_MAX)];
-    let is_gap = |letter: char| {
+    let text = &text[..text.floor_char_boundary(DSN_QUOTED_TEXT_BYTES_MAX)];
+    let is_separator = |letter: char| {
         letter.is_control()
             || letter.is_whitespace()
             || matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
     };
-    let words: Vec<_> = text.split(is_gap).filter(|word| !word.is_empty()).collect();
+    let words: Vec<_> = text.split(is_separator).filter(|word| !word.is_empty()).collect();
     words.join(" ")
 }
 
@@ -136,7 +145,7 @@ pub(super) fn wrapped(text: &str) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split(' ') {
         match lines.last_mut() {
-            Some(line) if line.len() + word.len() < COLUMNS => *line += &format!(" {word}"),
+            Some(line) if line.len() + word.len() < WRAP_COLUMN => *line += &format!(" {word}"),
             _ => lines.push(word.to_owned()),
         }
     }

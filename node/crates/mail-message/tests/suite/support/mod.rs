@@ -6,9 +6,9 @@ use mail_message::{
 };
 
 /// Returns the structure of `message`, fed in chunks of `chunk_size` bytes.
-pub(crate) fn read(message: &[u8], cut: usize) -> Structure {
+pub(crate) fn read(message: &[u8], chunk_size: usize) -> Structure {
     let mut reader = StructureReader::new();
-    for chunk in message.chunks(cut.max(1)) {
+    for chunk in message.chunks(chunk_size.max(1)) {
         reader.push(chunk);
         assert!(
             reader.state_bytes() <= limits::STATE_BYTES_MAX,
@@ -25,11 +25,11 @@ pub(crate) fn outline(structure: &Structure) -> String {
         let mime = &structure.parts[index].mime;
         let name = [&*mime.media_type, b"/", &*mime.subtype].concat();
         let name = String::from_utf8_lossy(&name).to_lowercase();
-        let inside: Vec<String> = structure.children(index).map(|child| part(structure, child)).collect();
-        if inside.is_empty() {
+        let children: Vec<String> = structure.children(index).map(|child| part(structure, child)).collect();
+        if children.is_empty() {
             name
         } else {
-            format!("{name}({})", inside.join(" "))
+            format!("{name}({})", children.join(" "))
         }
     }
     part(structure, 0)
@@ -43,7 +43,7 @@ pub(crate) fn section(
     path: &[u32],
     text: SectionText,
 ) -> Option<Vec<u8>> {
-    let at = |range: std::ops::Range<u64>| &message[range.start as usize..range.end as usize];
+    let slice = |range: std::ops::Range<u64>| &message[range.start as usize..range.end as usize];
     Some(
         match structure.section(
             &Section {
@@ -52,11 +52,11 @@ pub(crate) fn section(
             },
             prefix_len,
         )? {
-            SectionBytes::Range(range) => at(range).to_vec(),
+            SectionBytes::Range(range) => slice(range).to_vec(),
             SectionBytes::Filtered { header, mut filter } => {
                 let mut out = Vec::new();
                 let mut sink = |bytes: &[u8]| out.extend_from_slice(bytes);
-                at(header).chunks(7).for_each(|chunk| filter.push(chunk, &mut sink));
+                slice(header).chunks(7).for_each(|chunk| filter.push(chunk, &mut sink));
                 filter.finish(&mut sink);
                 out
             }
@@ -67,8 +67,8 @@ pub(crate) fn section(
 /// Every path that names a part, with the index of the part.
 pub(crate) fn paths(structure: &Structure) -> Vec<(Vec<u32>, usize)> {
     let mut found = Vec::new();
-    let mut open = vec![Vec::new()];
-    while let Some(path) = open.pop() {
+    let mut pending_paths = vec![Vec::new()];
+    while let Some(path) = pending_paths.pop() {
         for number in 1.. {
             let inner = [path.as_slice(), &[number]].concat();
             let Some(Some(index)) = structure.part_at(&inner) else {
@@ -76,7 +76,7 @@ pub(crate) fn paths(structure: &Structure) -> Vec<(Vec<u32>, usize)> {
             };
             found.push((inner.clone(), index));
             if matches!(structure.parts[index].kind, PartKind::Multipart | PartKind::Message) {
-                open.push(inner);
+                pending_paths.push(inner);
             }
         }
     }
@@ -88,8 +88,8 @@ pub(crate) fn check(message: &[u8]) -> Structure {
     let structure = read(message, message.len());
     assert_eq!(structure.check(), Ok(()));
     assert_eq!(structure.size, message.len() as u64);
-    for cut in [1, 2, 3, 5, 61, 4096] {
-        assert_eq!(read(message, cut), structure, "in pieces of {cut}");
+    for chunk_size in [1, 2, 3, 5, 61, 4096] {
+        assert_eq!(read(message, chunk_size), structure, "in pieces of {chunk_size}");
     }
     let row = StructureRow::new(structure.clone());
     let bytes = row.encode();
@@ -108,24 +108,24 @@ fn check_sections(structure: &Structure, message: &[u8]) {
     let joined = |path: &[u32]| Some([get(path, SectionText::Header)?, get(path, SectionText::Text)?].concat());
     assert_eq!(get(&[], SectionText::Whole).as_deref(), Some(&*whole));
     assert_eq!(joined(&[]).as_deref(), Some(&*whole), "header and text are the message");
-    let none = SectionText::HeaderFieldsNot(Vec::new());
+    let exclude_nothing = SectionText::HeaderFieldsNot(Vec::new());
     assert_eq!(
-        get(&[], none),
+        get(&[], exclude_nothing),
         get(&[], SectionText::Header),
         "a filter without names lets everything through"
     );
     // When the prefix is parsed as part of the message, the offsets match the computed ranges.
-    let together = read(&whole, 1_000);
-    assert_eq!(together.parts.len(), structure.parts.len());
+    let structure_with_prefix = read(&whole, 1_000);
+    assert_eq!(structure_with_prefix.parts.len(), structure.parts.len());
     for index in 0..structure.parts.len() {
         assert_eq!(
             structure.header_range(index, len),
-            together.header_range(index, 0),
+            structure_with_prefix.header_range(index, 0),
             "part {index}"
         );
         assert_eq!(
             structure.body_range(index, len),
-            together.body_range(index, 0),
+            structure_with_prefix.body_range(index, 0),
             "part {index}"
         );
     }
@@ -137,8 +137,8 @@ fn check_sections(structure: &Structure, message: &[u8]) {
         } else {
             assert_eq!(get(&path, SectionText::Header), None);
             let lf = body.iter().filter(|byte| **byte == b'\n').count() as u64;
-            let rest = u64::from(body.last().is_some_and(|byte| *byte != b'\n'));
-            assert_eq!(structure.parts[index].body_lines, lf + rest, "{path:?}");
+            let unterminated_lines = u64::from(body.last().is_some_and(|byte| *byte != b'\n'));
+            assert_eq!(structure.parts[index].body_lines, lf + unterminated_lines, "{path:?}");
         }
     }
 }
@@ -161,36 +161,36 @@ fn check_forms(structure: &Structure, row: &[u8]) {
 /// One parenthesized list, by the lexical rules of RFC 3501 alone.
 fn assert_balanced(form: &[u8]) {
     let mut depth = 0;
-    let mut at = 0;
-    while at < form.len() {
-        match form[at] {
+    let mut pos = 0;
+    while pos < form.len() {
+        match form[pos] {
             b'(' => depth += 1,
             b')' => depth -= 1,
             b'"' => {
-                at += 1;
-                while form[at] != b'"' {
-                    assert!(form[at].is_ascii() && !matches!(form[at], 0 | b'\r' | b'\n'));
-                    at += if form[at] == b'\\' { 2 } else { 1 };
+                pos += 1;
+                while form[pos] != b'"' {
+                    assert!(form[pos].is_ascii() && !matches!(form[pos], 0 | b'\r' | b'\n'));
+                    pos += if form[pos] == b'\\' { 2 } else { 1 };
                 }
             }
             b'{' => {
-                let end = at
-                    + form[at..]
+                let end = pos
+                    + form[pos..]
                         .iter()
                         .position(|byte| *byte == b'}')
                         .expect("end of a literal's length");
-                let len: usize = std::str::from_utf8(&form[at + 1..end])
+                let len: usize = std::str::from_utf8(&form[pos + 1..end])
                     .expect("digits")
                     .parse()
                     .expect("length");
                 assert_eq!(&form[end + 1..end + 3], b"\r\n");
                 assert!(!form[end + 3..end + 3 + len].contains(&0));
-                at = end + 2 + len;
+                pos = end + 2 + len;
             }
             byte => assert!(b" NIL0123456789".contains(&byte), "{}", form.escape_ascii()),
         }
-        at += 1;
-        assert!(depth > 0 || at == form.len(), "{}", form.escape_ascii());
+        pos += 1;
+        assert!(depth > 0 || pos == form.len(), "{}", form.escape_ascii());
     }
     assert_eq!(depth, 0);
 }

@@ -9,7 +9,7 @@ use crate::query::GetStructures;
 
 /// The decoded From and Subject of a message. This is untrusted input.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Headline {
+pub struct SenderAndSubject {
     /// The From field, as in `Ann <ann@example.org>`.
     pub from: String,
     /// The Subject field.
@@ -28,19 +28,30 @@ impl Account {
         if from.is_none() && subject.is_none() {
             return Ok(vec![true; bodies.len()]);
         }
-        let has = |field: &str, part: &Option<String>| part.as_ref().is_none_or(|part| fold(field).contains(part));
-        let fits = |headline: Headline| has(&headline.from, &from) && has(&headline.subject, &subject);
-        self.headlines(bodies, fits).await
+        let contains_text =
+            |field: &str, part: &Option<String>| part.as_ref().is_none_or(|part| fold(field).contains(part));
+        let is_match = |headline: SenderAndSubject| {
+            contains_text(&headline.from, &from) && contains_text(&headline.subject, &subject)
+        };
+        self.headlines(bodies, is_match).await
     }
 
     /// Maps the sender and subject of each body through `map`, in order. Both are empty for a body that no longer exists.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn headlines<T>(&self, bodies: &[LogIndex], make: impl Fn(Headline) -> T) -> Result<Vec<T>, StoreError> {
-        let mut made = Vec::with_capacity(bodies.len());
-        while made.len() < bodies.len() {
-            let bodies: Vec<_> = bodies[made.len()..].iter().copied().take(DETAILS_PER_QUERY).collect();
+    pub async fn headlines<T>(
+        &self,
+        bodies: &[LogIndex],
+        map: impl Fn(SenderAndSubject) -> T,
+    ) -> Result<Vec<T>, StoreError> {
+        let mut results = Vec::with_capacity(bodies.len());
+        while results.len() < bodies.len() {
+            let bodies: Vec<_> = bodies[results.len()..]
+                .iter()
+                .copied()
+                .take(DETAILS_PER_QUERY)
+                .collect();
             let query = GetStructures { bodies: bodies.clone() };
             for (body, row) in bodies.into_iter().zip(self.query(Freshness::Seen, query).await?) {
                 let bytes = match row {
@@ -53,27 +64,27 @@ impl Account {
                     }
                     row => row.map(|row| row.bytes),
                 };
-                made.push(make(bytes.as_deref().map(headline).transpose()?.unwrap_or_default()));
+                results.push(map(bytes.as_deref().map(headline).transpose()?.unwrap_or_default()));
             }
             tokio::task::yield_now().await;
         }
-        Ok(made)
+        Ok(results)
     }
 
     /// Returns the sender and subject of an unreadable body. Both are empty if the message's structure was too large to store.
-    pub async fn headline_if_known(&self, body: LogIndex) -> Headline {
+    pub async fn headline_if_known(&self, body: LogIndex) -> SenderAndSubject {
         let headlines = self.headlines(&[body], |headline| headline).await;
         headlines.ok().and_then(|mut one| one.pop()).unwrap_or_default()
     }
 }
 
-fn headline(row: &[u8]) -> Result<Headline, StoreError> {
+fn headline(row: &[u8]) -> Result<SenderAndSubject, StoreError> {
     let structure = StructureRow::decode(row)?.structure;
     let Some(envelope) = structure.envelope() else {
-        return Ok(Headline::default());
+        return Ok(SenderAndSubject::default());
     };
     let from: Vec<_> = envelope.from.iter().map(format_address).collect();
-    Ok(Headline {
+    Ok(SenderAndSubject {
         from: from.join(", "),
         subject: text(envelope.subject.as_ref()),
     })

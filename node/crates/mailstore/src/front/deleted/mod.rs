@@ -13,12 +13,12 @@ use mail_model::{GroupId, Level};
 use replication::Token;
 use tokio::time::Instant;
 
-pub use self::headline::Headline;
+pub use self::headline::SenderAndSubject;
 pub use self::retained::DeletedMail;
 pub use self::select::{DeletedFilter, DeletedFolder, DeletedSelection};
 use super::{Account, Mailstore, StoreError};
-use crate::command::{DeleteCommand, ForgetDeleted, GroupCommand, PurgeDeleted, PurgeOutcome, Retaining, Undelete};
-use crate::limits::{COMMAND_WITHIN, MESSAGES_PER_COMMAND, SWEEPS_PER_TURN};
+use crate::command::{DeleteCommand, GroupCommand, PurgeDeleted, PurgeMessages, PurgeOutcome, Retaining, Undelete};
+use crate::limits::{COMMAND_TIMEOUT, MESSAGES_PER_COMMAND, SWEEPS_PER_YIELD};
 use crate::query::GetOldestDeleted;
 use crate::record::{Amount, DeletedItemId};
 
@@ -26,7 +26,7 @@ use crate::record::{Amount, DeletedItemId};
 #[derive(Debug)]
 pub struct StepProgress {
     /// The count and size of the messages that the operation has changed.
-    pub done: Amount,
+    pub processed: Amount,
     /// The number of log entries that took effect.
     pub steps: usize,
     /// `Ok(true)` if the deadline passed before all messages were processed, and `Ok(false)` if the operation finished. `Err`
@@ -36,13 +36,13 @@ pub struct StepProgress {
 
 impl Mailstore {
     /// Sets whether mail deleted by this node's sessions is retained for undelete. The default is `true`.
-    pub fn set_retain_deleted(&self, keeps: bool) {
-        self.inner.retains_deleted.store(keeps, Ordering::Relaxed);
+    pub fn set_retain_deleted(&self, retains_deleted: bool) {
+        self.inner.retains_deleted.store(retains_deleted, Ordering::Relaxed);
     }
 
     /// Whether a group is known to have reached [`Level::UNDELETE`].
     #[must_use]
-    pub fn has_undelete(&self, group: GroupId) -> bool {
+    pub fn supports_undelete(&self, group: GroupId) -> bool {
         self.client().level(group) >= Level::UNDELETE
     }
 
@@ -51,7 +51,7 @@ impl Mailstore {
     /// # Errors
     /// See [`StoreError`].
     pub async fn oldest_deleted_ms(&self, group: GroupId) -> Result<Option<u64>, StoreError> {
-        if !self.has_undelete(group) {
+        if !self.supports_undelete(group) {
             return Ok(None);
         }
         Ok(self.query(group, Token::default(), GetOldestDeleted {}).await?.0)
@@ -60,25 +60,25 @@ impl Mailstore {
     /// Purges a group's oldest deleted mail, in a bounded number of log entries. Returns what was purged, and the error that
     /// stopped the purge, if any. Cancel safe.
     pub async fn purge_deleted(&self, group: GroupId, goal: PurgeDeleted) -> (PurgeOutcome, Result<(), StoreError>) {
-        let mut all = PurgeOutcome::default();
-        for _ in 0..SWEEPS_PER_TURN {
-            let enough_bytes = goal.target_bytes.map(|bytes| bytes.saturating_sub(all.freed_bytes));
+        let mut total = PurgeOutcome::default();
+        for _ in 0..SWEEPS_PER_YIELD {
+            let remaining_bytes = goal.target_bytes.map(|bytes| bytes.saturating_sub(total.freed_bytes));
             let step = PurgeDeleted {
-                target_bytes: enough_bytes,
+                target_bytes: remaining_bytes,
                 ..goal
             };
-            let dropped = match self.run(group, step, None, COMMAND_WITHIN).await {
-                Ok((dropped, _)) => dropped,
-                Err(error) => return (all, Err(error)),
+            let outcome = match self.run(group, step, None, COMMAND_TIMEOUT).await {
+                Ok((outcome, _)) => outcome,
+                Err(error) => return (total, Err(error)),
             };
-            all.messages += dropped.messages;
-            all.freed_bytes += dropped.freed_bytes;
-            all.more = dropped.more;
-            if !all.more {
+            total.messages += outcome.messages;
+            total.freed_bytes += outcome.freed_bytes;
+            total.has_more = outcome.has_more;
+            if !total.has_more {
                 break;
             }
         }
-        (all, Ok(()))
+        (total, Ok(()))
     }
 }
 
@@ -90,50 +90,54 @@ impl Account {
         Retaining<C>: GroupCommand<Reply = C::Reply>,
     {
         let store = self.store();
-        match store.inner.retains_deleted.load(Ordering::Relaxed) && store.has_undelete(self.group()) {
+        match store.inner.retains_deleted.load(Ordering::Relaxed) && store.supports_undelete(self.group()) {
             true => self.run(Retaining(command), None).await,
             false => self.run(command, None).await,
         }
     }
 
     /// Recovers what [`Account::select_deleted`] found. Starts no further step after `deadline`. Cancel safe.
-    pub async fn undelete(&self, selection: &DeletedSelection, until: Instant) -> StepProgress {
+    pub async fn undelete(&self, selection: &DeletedSelection, deadline: Instant) -> StepProgress {
         let account = self.id();
-        let step = |folder: &DeletedFolder, names| Undelete {
+        let step = |folder: &DeletedFolder, ids| Undelete {
             account,
-            names,
+            ids,
             to: folder.name.clone(),
         };
-        self.in_steps(selection, until, step).await
+        self.run_in_steps(selection, deadline, step).await
     }
 
     /// Permanently purges what [`Account::select_to_purge`] found, in steps like [`Account::undelete`].
-    pub async fn forget_deleted(&self, selection: &DeletedSelection, until: Instant) -> StepProgress {
+    pub async fn purge_selection(&self, selection: &DeletedSelection, deadline: Instant) -> StepProgress {
         let account = self.id();
-        let step = |_: &DeletedFolder, names| ForgetDeleted { account, names };
-        self.in_steps(selection, until, step).await
+        let step = |_: &DeletedFolder, ids| PurgeMessages { account, ids };
+        self.run_in_steps(selection, deadline, step).await
     }
 
-    async fn in_steps<C: GroupCommand<Reply = Amount>>(
+    async fn run_in_steps<C: GroupCommand<Reply = Amount>>(
         &self,
         selection: &DeletedSelection,
-        until: Instant,
+        deadline: Instant,
         step: impl Fn(&DeletedFolder, Vec<DeletedItemId>) -> C,
     ) -> StepProgress {
-        let (mut done, mut steps) = (Amount::default(), 0);
-        let all = async {
+        let (mut processed, mut steps) = (Amount::default(), 0);
+        let run_steps = async {
             for folder in &selection.folders {
-                for names in folder.names().chunks(MESSAGES_PER_COMMAND) {
-                    if steps > 0 && Instant::now() >= until {
+                for ids in folder.item_ids().chunks(MESSAGES_PER_COMMAND) {
+                    if steps > 0 && Instant::now() >= deadline {
                         return Ok(true);
                     }
-                    done = done.plus(self.run(step(folder, names.to_vec()), None).await?);
+                    processed = processed.plus(self.run(step(folder, ids.to_vec()), None).await?);
                     steps += 1;
                 }
             }
             Ok(false)
         };
-        let has_more = all.await;
-        StepProgress { done, steps, has_more }
+        let has_more = run_steps.await;
+        StepProgress {
+            processed,
+            steps,
+            has_more,
+        }
     }
 }

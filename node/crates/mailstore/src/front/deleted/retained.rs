@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use mail_model::{LogIndex, MailboxId, ModSeq};
 
 use crate::front::{Account, Freshness, StoreError};
-use crate::limits::COPIES_LOOKS_MAX;
+use crate::limits::COPY_SCAN_PASSES_MAX;
 use crate::query::{DeletedMessage, GetDeleted};
 use crate::record::MailboxLocation;
 use crate::rejection::Rejection;
@@ -21,7 +21,7 @@ pub struct DeletedMail {
     pub message: DeletedMessage,
     pub(super) deletion: ModSeq,
     /// The index of the message's mailbox in [`RetainedMail::locations`].
-    pub(super) place: usize,
+    pub(super) location_index: usize,
 }
 
 /// The DELETE of a mailbox.
@@ -29,48 +29,51 @@ pub(super) struct MailboxDeletion {
     pub(super) deletion: ModSeq,
     pub(super) deleted_ms: u64,
     /// The index of the mailbox in [`RetainedMail::locations`].
-    pub(super) place: usize,
+    pub(super) location_index: usize,
 }
 
 /// All mail that an account retains for undelete, oldest deletion first.
 #[derive(Default)]
 pub(super) struct RetainedMail {
-    pub(super) places: Vec<MailboxLocation>,
-    pub(super) removals: BTreeMap<MailboxId, MailboxDeletion>,
+    pub(super) locations: Vec<MailboxLocation>,
+    pub(super) mailbox_deletions: BTreeMap<MailboxId, MailboxDeletion>,
     pub(super) mail: Vec<DeletedMail>,
 }
 
 impl Account {
     pub(super) async fn retained_mail(&self) -> Result<RetainedMail, StoreError> {
-        let (mut kept, mut places) = (RetainedMail::default(), BTreeMap::new());
+        let (mut retained, mut location_indexes) = (RetainedMail::default(), BTreeMap::new());
         let (account, mut next, mut freshness) = (self.id(), Some((ModSeq(0), 0)), Freshness::Latest);
         while let Some(from) = next {
             let page = self.query(freshness, GetDeleted { account, from }).await?;
             (next, freshness) = (page.next, Freshness::Seen);
             for part in page.parts {
-                let (deletion, deleted_ms, mailbox) = (part.deletion, part.deleted_ms, part.place.mailbox);
-                let place = *places.entry(part.place).or_insert_with_key(|place: &MailboxLocation| {
-                    kept.places.push(place.clone());
-                    kept.places.len() - 1
-                });
+                let (deletion, deleted_ms, mailbox) = (part.deletion, part.deleted_ms, part.location.mailbox);
+                let location =
+                    *location_indexes
+                        .entry(part.location)
+                        .or_insert_with_key(|location: &MailboxLocation| {
+                            retained.locations.push(location.clone());
+                            retained.locations.len() - 1
+                        });
                 if part.is_mailbox_deletion {
                     let removal = MailboxDeletion {
                         deletion,
                         deleted_ms,
-                        place,
+                        location_index: location,
                     };
-                    kept.removals.insert(mailbox, removal);
+                    retained.mailbox_deletions.insert(mailbox, removal);
                 }
-                kept.mail.extend(part.messages.iter().map(|message| DeletedMail {
+                retained.mail.extend(part.messages.iter().map(|message| DeletedMail {
                     deleted_ms,
                     is_mailbox_deletion: part.is_mailbox_deletion,
                     message: *message,
                     deletion,
-                    place,
+                    location_index: location,
                 }));
             }
         }
-        Ok(kept)
+        Ok(retained)
     }
 
     /// The names of the mailboxes that have messages with these bodies.
@@ -80,24 +83,24 @@ impl Account {
         &self,
         bodies: &BTreeSet<LogIndex>,
     ) -> Result<BTreeMap<String, Bodies>, StoreError> {
-        let (mut found, mut read_to) = (BTreeMap::<String, Bodies>::new(), BTreeMap::new());
-        for _ in 0..COPIES_LOOKS_MAX {
-            let mut is_new = false;
+        let (mut copies_by_mailbox, mut scanned_uid_next) = (BTreeMap::<String, Bodies>::new(), BTreeMap::new());
+        for _ in 0..COPY_SCAN_PASSES_MAX {
+            let mut has_new_messages = false;
             let list = self.list(Freshness::Latest).await?;
             // A copy in a restored mailbox does not count, because it will expire.
             for info in list.ordinary().cloned().collect::<Vec<_>>() {
-                let from = read_to.insert(info.id, info.uid_next).unwrap_or(1);
+                let from = scanned_uid_next.insert(info.id, info.uid_next).unwrap_or(1);
                 if from < info.uid_next && !bodies.is_empty() {
-                    is_new = true;
-                    let copies = found.entry(info.name).or_default();
+                    has_new_messages = true;
+                    let copies = copies_by_mailbox.entry(info.name).or_default();
                     self.add_copies(info.id, from, bodies, copies).await?;
                 }
             }
-            if !is_new {
+            if !has_new_messages {
                 break;
             }
         }
-        Ok(found)
+        Ok(copies_by_mailbox)
     }
 
     async fn add_copies(

@@ -76,11 +76,11 @@ impl DeletedSelection {
 }
 
 impl DeletedFolder {
-    pub(crate) fn names(&self) -> Vec<DeletedItemId> {
+    pub(crate) fn item_ids(&self) -> Vec<DeletedItemId> {
         let removals = self.removals.iter().map(|(deletion, _)| (*deletion, None));
         let mail = self.mail.iter().map(|mail| (mail.deletion, Some(mail.message.uid)));
-        let names = removals.chain(mail);
-        names.map(|(deletion, uid)| DeletedItemId { deletion, uid }).collect()
+        let ids = removals.chain(mail);
+        ids.map(|(deletion, uid)| DeletedItemId { deletion, uid }).collect()
     }
 }
 
@@ -107,14 +107,14 @@ impl Account {
     /// # Errors
     /// See [`StoreError`]; `Limit(NameLength)` if `to` makes a name too long.
     pub async fn select_deleted(&self, filter: &DeletedFilter) -> Result<DeletedSelection, StoreError> {
-        let survey = self.selection_context(filter).await?;
-        let target_of = |mail: &DeletedMail| &survey.targets[mail.place];
-        let mut mail = self.matching(&survey, filter).await?;
-        let with_drafts = mail.len();
+        let context = self.selection_context(filter).await?;
+        let target_of = |mail: &DeletedMail| &context.targets[mail.location_index];
+        let mut mail = self.matching(&context, filter).await?;
+        let count_with_drafts = mail.len();
         let is_draft =
             |mail: &DeletedMail| !mail.is_mailbox_deletion && (mail.message.is_draft || target_of(mail).is_drafts);
         mail.retain(|mail| filter.with_drafts || !is_draft(mail));
-        let drafts = (with_drafts - mail.len()) as u64;
+        let drafts = (count_with_drafts - mail.len()) as u64;
 
         // COPY to Trash, EXPUNGE and emptying Trash leave two copies. Prefer the one from the original folder.
         let identity = |mail: &DeletedMail| (mail.message.body, filter.with_copies.then_some(&target_of(mail).name));
@@ -126,26 +126,26 @@ impl Account {
 
         let mut copies = self.find_copies(&bodies(&mail)).await?;
         if filter.with_copies {
-            let wanted = mail
+            let target_copies = mail
                 .iter()
                 .map(|mail| (target_of(mail).name.as_str(), mail.message.body));
-            let wanted: BTreeSet<_> = wanted.collect();
-            for (name, there) in &mut copies {
-                there.retain(|body| wanted.contains(&(name.as_str(), *body)));
+            let target_copies: BTreeSet<_> = target_copies.collect();
+            for (name, existing_bodies) in &mut copies {
+                existing_bodies.retain(|body| target_copies.contains(&(name.as_str(), *body)));
             }
         }
-        let anywhere: Bodies = copies.values().flatten().copied().collect();
+        let all_existing_bodies: Bodies = copies.values().flatten().copied().collect();
         mail.retain(|mail| {
             let in_its_folder = copies.get(target_of(mail).name.as_str());
-            let there = if filter.with_copies {
+            let existing_bodies = if filter.with_copies {
                 in_its_folder
             } else {
-                Some(&anywhere)
+                Some(&all_existing_bodies)
             };
-            there.is_none_or(|there| !there.contains(&mail.message.body))
+            existing_bodies.is_none_or(|existing_bodies| !existing_bodies.contains(&mail.message.body))
         });
 
-        let mut folders = survey.by_folder(filter, mail);
+        let mut folders = context.by_folder(filter, mail);
         folders.retain(|folder| !folder.exists || !folder.mail.is_empty());
         Ok(DeletedSelection {
             folders,
@@ -158,36 +158,40 @@ impl Account {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn select_to_forget(&self, filter: &DeletedFilter) -> Result<DeletedSelection, StoreError> {
-        let mut survey = self.selection_context(filter).await?;
-        let bodies = bodies(&self.matching(&survey, filter).await?);
-        let mut mail = std::mem::take(&mut survey.retained.mail);
+    pub async fn select_to_purge(&self, filter: &DeletedFilter) -> Result<DeletedSelection, StoreError> {
+        let mut context = self.selection_context(filter).await?;
+        let bodies = bodies(&self.matching(&context, filter).await?);
+        let mut mail = std::mem::take(&mut context.retained.mail);
         mail.retain(|mail| bodies.contains(&mail.message.body));
         Ok(DeletedSelection {
-            folders: survey.by_folder(filter, mail),
+            folders: context.by_folder(filter, mail),
             drafts: 0,
             remaining_copies: count_copies(self.find_copies(&bodies).await?),
         })
     }
 
     async fn selection_context(&self, filter: &DeletedFilter) -> Result<SelectionContext, StoreError> {
-        let kept = self.retained_mail().await?;
+        let retained = self.retained_mail().await?;
         let list = self.list(Freshness::Seen).await?;
-        let names = latest_names(&list, &kept);
-        let holder = |special| names.get(list.holders.as_ref()?.get(&special)?);
-        let mut homes = Vec::with_capacity(kept.places.len());
-        for place in &kept.places {
-            let name = current_name(place, &names);
-            let below = |special| {
-                let in_holder = holder(special).and_then(|at| strip_folder_prefix(name.as_str(), at));
+        let names = latest_names(&list, &retained);
+        let special_folder_name = |special| names.get(list.special_use_mailboxes.as_ref()?.get(&special)?);
+        let mut targets = Vec::with_capacity(retained.locations.len());
+        for location in &retained.locations {
+            let name = current_name(location, &names);
+            let suffix_below = |special| {
+                let in_holder =
+                    special_folder_name(special).and_then(|folder| strip_folder_prefix(name.as_str(), folder));
                 in_holder.or_else(|| strip_well_known_prefix(name.as_str(), special))
             };
-            let (in_trash, is_drafts) = (below(SpecialUse::Trash), below(SpecialUse::Drafts).is_some());
-            let target = filter.target(&name, &place.name, in_trash);
+            let (in_trash, is_drafts) = (
+                suffix_below(SpecialUse::Trash),
+                suffix_below(SpecialUse::Drafts).is_some(),
+            );
+            let target = filter.target(&name, &location.name, in_trash);
             let target = target
                 .transpose()
                 .map_err(|_| Rejection::Limit(LimitKind::NameLength))?;
-            homes.push(FolderTarget {
+            targets.push(FolderTarget {
                 is_selected: target.is_some(),
                 is_trash: in_trash.is_some(),
                 is_drafts,
@@ -195,8 +199,8 @@ impl Account {
             });
         }
         Ok(SelectionContext {
-            retained: kept,
-            targets: homes,
+            retained,
+            targets,
             list,
         })
     }
@@ -204,15 +208,17 @@ impl Account {
     /// Returns the deleted messages that match a filter.
     async fn matching(
         &self,
-        survey: &SelectionContext,
+        context: &SelectionContext,
         filter: &DeletedFilter,
     ) -> Result<Vec<DeletedMail>, StoreError> {
-        let is_match = |mail: &&DeletedMail| survey.targets[mail.place].is_selected && filter.covers(mail.deleted_ms);
-        let mut mail: Vec<_> = survey.retained.mail.iter().filter(is_match).copied().collect();
+        let is_match = |mail: &&DeletedMail| {
+            context.targets[mail.location_index].is_selected && filter.matches_time(mail.deleted_ms)
+        };
+        let mut mail: Vec<_> = context.retained.mail.iter().filter(is_match).copied().collect();
         let bodies: Vec<_> = mail.iter().map(|mail| mail.message.body).collect();
-        let verdicts = self.match_headlines(&bodies, filter.from.as_deref(), filter.subject.as_deref());
-        let mut verdicts = verdicts.await?.into_iter();
-        mail.retain(|_| verdicts.next() == Some(true));
+        let matches = self.match_headlines(&bodies, filter.from.as_deref(), filter.subject.as_deref());
+        let mut matches = matches.await?.into_iter();
+        mail.retain(|_| matches.next() == Some(true));
         Ok(mail)
     }
 }
@@ -232,8 +238,8 @@ impl DeletedFilter {
             return Some(moved(&format!("{SEPARATOR}{name}")));
         };
         // Many mail clients move a folder into Trash before they delete it. The user knows it by its earlier name.
-        let before_trash = in_trash.and_then(|rest| rest.strip_prefix(SEPARATOR));
-        if let Some(rest) = before_trash.and_then(|before| strip_folder_prefix(before, folder.as_str())) {
+        let name_before_trash = in_trash.and_then(|rest| rest.strip_prefix(SEPARATOR));
+        if let Some(rest) = name_before_trash.and_then(|before| strip_folder_prefix(before, folder.as_str())) {
             return Some(joined(self.to.as_ref().unwrap_or(folder), rest));
         }
         let rest = strip_folder_prefix(name.as_str(), folder.as_str())
@@ -241,7 +247,7 @@ impl DeletedFilter {
         rest.map(moved)
     }
 
-    fn covers(&self, deleted_ms: u64) -> bool {
+    fn matches_time(&self, deleted_ms: u64) -> bool {
         self.since_ms.is_none_or(|since| since <= deleted_ms) && self.before_ms.is_none_or(|before| deleted_ms < before)
     }
 
@@ -255,22 +261,22 @@ impl SelectionContext {
     fn by_folder(&self, filter: &DeletedFilter, mut mail: Vec<DeletedMail>) -> Vec<DeletedFolder> {
         let selectable = self.list.mailboxes.iter().filter(|info| !info.no_select);
         let existing: BTreeSet<_> = selectable.map(|info| info.name.as_str()).collect();
-        let new = |name: &&MailboxName| DeletedFolder {
+        let new_folder = |name: &&MailboxName| DeletedFolder {
             name: (*name).clone(),
             exists: existing.contains(name.as_str()),
             removals: Vec::new(),
             mail: Vec::new(),
         };
         let mut folders = BTreeMap::new();
-        mail.sort_unstable_by_key(|mail| (self.retained.places[mail.place].mailbox, mail.message.uid));
+        mail.sort_unstable_by_key(|mail| (self.retained.locations[mail.location_index].mailbox, mail.message.uid));
         for mail in mail {
-            let name = &self.targets[mail.place].name;
-            folders.entry(name).or_insert_with_key(new).mail.push(mail);
+            let name = &self.targets[mail.location_index].name;
+            folders.entry(name).or_insert_with_key(new_folder).mail.push(mail);
         }
-        for removal in self.retained.removals.values() {
-            let target = &self.targets[removal.place];
-            if target.is_selected && filter.covers(removal.deleted_ms) && !filter.reads_headers() {
-                let folder = folders.entry(&target.name).or_insert_with_key(new);
+        for removal in self.retained.mailbox_deletions.values() {
+            let target = &self.targets[removal.location_index];
+            if target.is_selected && filter.matches_time(removal.deleted_ms) && !filter.reads_headers() {
+                let folder = folders.entry(&target.name).or_insert_with_key(new_folder);
                 folder.removals.push((removal.deletion, removal.deleted_ms));
             }
         }
@@ -283,26 +289,29 @@ impl SelectionContext {
 fn latest_names(list: &MailboxList, retained: &RetainedMail) -> BTreeMap<MailboxId, String> {
     let mut names = BTreeMap::from_iter(list.mailboxes.iter().map(|info| (info.id, info.name.clone())));
     // The ancestors of a deleted mailbox were deleted later, if at all.
-    let mut removals = Vec::from_iter(retained.removals.values());
+    let mut removals = Vec::from_iter(retained.mailbox_deletions.values());
     removals.sort_unstable_by_key(|removal| Reverse(removal.deletion));
-    for place in removals.into_iter().map(|removal| &retained.places[removal.place]) {
-        let name = current_name(place, &names).to_string();
-        names.insert(place.mailbox, name);
+    for location in removals
+        .into_iter()
+        .map(|removal| &retained.locations[removal.location_index])
+    {
+        let name = current_name(location, &names).to_string();
+        names.insert(location.mailbox, name);
     }
     names
 }
 
 /// Returns a mailbox's name in `names`. If the mailbox is not in `names`, returns its old name under the nearest ancestor that
 /// is.
-fn current_name(place: &MailboxLocation, names: &BTreeMap<MailboxId, String>) -> MailboxName {
-    let leaves: Vec<_> = place.name.split(SEPARATOR).collect();
-    let ids = place.ancestors.iter().chain([&place.mailbox]);
-    let below = |(depth, id): (usize, &MailboxId)| {
+fn current_name(location: &MailboxLocation, names: &BTreeMap<MailboxId, String>) -> MailboxName {
+    let leaves: Vec<_> = location.name.split(SEPARATOR).collect();
+    let ids = location.ancestors.iter().chain([&location.mailbox]);
+    let name_below_ancestor = |(depth, id): (usize, &MailboxId)| {
         let parts = [&[names.get(id)?.as_str()], leaves.get(depth + 1..)?].concat();
         MailboxName::new(&parts.join(&SEPARATOR.to_string())).ok()
     };
-    let nearest = ids.enumerate().filter_map(below).last();
-    let name = nearest.or_else(|| MailboxName::new(&place.name).ok());
+    let nearest = ids.enumerate().filter_map(name_below_ancestor).last();
+    let name = nearest.or_else(|| MailboxName::new(&location.name).ok());
     name.unwrap_or_else(MailboxName::inbox)
 }
 
@@ -313,12 +322,12 @@ fn strip_folder_prefix<'n>(name: &'n str, folder: &str) -> Option<&'n str> {
 }
 
 /// Like `strip_folder_prefix`, for a folder with a well-known special-use name, at the top level or directly below INBOX.
-fn strip_well_known_prefix(name: &str, special: SpecialUse) -> Option<&str> {
+fn strip_well_known_prefix(name: &str, special_use: SpecialUse) -> Option<&str> {
     let in_inbox =
         strip_folder_prefix(name, MailboxName::inbox().as_str()).and_then(|rest| rest.strip_prefix(SEPARATOR));
     let name = in_inbox.unwrap_or(name);
     let leaf = name.split(SEPARATOR).next()?;
-    (use_of(leaf) == Some(special)).then(|| &name[leaf.len()..])
+    (use_of(leaf) == Some(special_use)).then(|| &name[leaf.len()..])
 }
 
 fn bodies(mail: &[DeletedMail]) -> Bodies {

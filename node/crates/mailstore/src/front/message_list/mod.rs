@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use mail_model::{SystemFlags, Uid};
 
-use crate::limits::{LIST_CHUNK_MESSAGES, LIST_KEYWORDS_COMPARED};
+use crate::limits::{LIST_CHUNK_MESSAGES, LIST_KEYWORD_LOOKBACK};
 use crate::record::{HotRow, KeywordBits};
 
 static NO_KEYWORDS: KeywordBits = KeywordBits::NONE;
@@ -68,16 +68,16 @@ impl<'a> Difference<'a> {
 struct KeywordColumn(Vec<Option<Arc<KeywordBits>>>);
 
 impl KeywordColumn {
-    fn get(&self, at: usize) -> Option<&Arc<KeywordBits>> {
-        self.0.get(at)?.as_ref()
+    fn get(&self, index: usize) -> Option<&Arc<KeywordBits>> {
+        self.0.get(index)?.as_ref()
     }
 
-    fn set(&mut self, at: usize, keywords: &KeywordBits) {
-        self.0.resize(self.0.len().max(at + 1), None);
-        self.0[at] = (!keywords.is_empty()).then(|| {
-            let mut before = self.0[..at].iter().rev().take(LIST_KEYWORDS_COMPARED).flatten();
-            let same = before.find(|known| known.as_ref() == keywords);
-            same.cloned().unwrap_or_else(|| Arc::new(keywords.clone()))
+    fn set(&mut self, index: usize, keywords: &KeywordBits) {
+        self.0.resize(self.0.len().max(index + 1), None);
+        self.0[index] = (!keywords.is_empty()).then(|| {
+            let mut preceding = self.0[..index].iter().rev().take(LIST_KEYWORD_LOOKBACK).flatten();
+            let shared = preceding.find(|candidate| candidate.as_ref() == keywords);
+            shared.cloned().unwrap_or_else(|| Arc::new(keywords.clone()))
         });
     }
 }
@@ -94,50 +94,50 @@ impl Chunk {
         self.flags.len()
     }
 
-    fn entry(&self, at: usize) -> ViewEntry<'_> {
+    fn entry(&self, index: usize) -> ViewEntry<'_> {
         ViewEntry {
-            uid: self.uids[at],
-            flags: self.flags[at],
-            keywords: self.keywords.get(at).map_or(&NO_KEYWORDS, Arc::as_ref),
+            uid: self.uids[index],
+            flags: self.flags[index],
+            keywords: self.keywords.get(index).map_or(&NO_KEYWORDS, Arc::as_ref),
         }
     }
 
     fn entries(&self) -> impl Iterator<Item = ViewEntry<'_>> {
-        (0..self.len()).map(|at| self.entry(at))
+        (0..self.len()).map(|index| self.entry(index))
     }
 
-    fn set(&mut self, at: usize, entry: ViewEntry<'_>) {
-        self.flags[at] = entry.flags;
-        if self.entry(at).keywords != entry.keywords {
-            Arc::make_mut(&mut self.keywords).set(at, entry.keywords);
+    fn set(&mut self, index: usize, entry: ViewEntry<'_>) {
+        self.flags[index] = entry.flags;
+        if self.entry(index).keywords != entry.keywords {
+            Arc::make_mut(&mut self.keywords).set(index, entry.keywords);
         }
     }
 
-    fn insert(&mut self, at: usize, entry: ViewEntry<'_>) {
-        Arc::make_mut(&mut self.uids).insert(at, entry.uid);
-        self.flags.insert(at, entry.flags);
-        if at < self.keywords.0.len() {
-            Arc::make_mut(&mut self.keywords).0.insert(at, None);
+    fn insert(&mut self, index: usize, entry: ViewEntry<'_>) {
+        Arc::make_mut(&mut self.uids).insert(index, entry.uid);
+        self.flags.insert(index, entry.flags);
+        if index < self.keywords.0.len() {
+            Arc::make_mut(&mut self.keywords).0.insert(index, None);
         }
-        self.set(at, entry);
+        self.set(index, entry);
     }
 
-    fn remove(&mut self, at: usize) {
-        Arc::make_mut(&mut self.uids).remove(at);
-        self.flags.remove(at);
-        if at < self.keywords.0.len() {
-            Arc::make_mut(&mut self.keywords).0.remove(at);
+    fn remove(&mut self, index: usize) {
+        Arc::make_mut(&mut self.uids).remove(index);
+        self.flags.remove(index);
+        if index < self.keywords.0.len() {
+            Arc::make_mut(&mut self.keywords).0.remove(index);
         }
     }
 
     /// Returns how many consecutive messages, starting at `start`, equal the messages of `other` starting at `other_start`.
-    fn common(&self, at: usize, other: &Self, other_at: usize) -> usize {
-        if std::ptr::eq(self, other) && at == other_at {
-            return self.len() - at;
+    fn common_prefix_len(&self, start: usize, other: &Self, other_start: usize) -> usize {
+        if std::ptr::eq(self, other) && start == other_start {
+            return self.len() - start;
         }
-        let ours = self.uids[at..].iter().zip(&self.flags[at..]);
-        let theirs = other.uids[other_at..].iter().zip(&other.flags[other_at..]);
-        let same_keywords = |step| self.keywords.get(at + step) == other.keywords.get(other_at + step);
+        let ours = self.uids[start..].iter().zip(&self.flags[start..]);
+        let theirs = other.uids[other_start..].iter().zip(&other.flags[other_start..]);
+        let same_keywords = |step| self.keywords.get(start + step) == other.keywords.get(other_start + step);
         let pairs = ours.zip(theirs).enumerate();
         pairs
             .take_while(|(step, (ours, theirs))| ours == theirs && same_keywords(*step))
@@ -162,7 +162,7 @@ pub struct MessageList {
 
 impl MessageList {
     /// Builds a list from slots: merges adjacent small chunks, and computes the start position of each slot.
-    fn of_slots(mut slots: Vec<Slot>) -> Self {
+    fn from_slots(mut slots: Vec<Slot>) -> Self {
         slots.dedup_by(|next, slot| {
             let are_small = slot.chunk.len() + next.chunk.len() <= LIST_CHUNK_MESSAGES / 2;
             if are_small {
@@ -193,13 +193,14 @@ impl MessageList {
 
     /// The message at a position.
     #[must_use]
-    pub fn get(&self, at: usize) -> Option<ViewEntry<'_>> {
-        let behind = self.len.checked_sub(at)?.checked_sub(1)?;
+    pub fn get(&self, position: usize) -> Option<ViewEntry<'_>> {
+        let messages_after = self.len.checked_sub(position)?.checked_sub(1)?;
         // The messages before and after `position` each need a minimum number of chunks. With full chunks, one or two candidate
         // slots remain.
-        let slots = &self.slots[at / LIST_CHUNK_MESSAGES..self.slots.len() - behind / LIST_CHUNK_MESSAGES];
-        let slot = &slots[slots[1..].partition_point(|slot| slot.start <= at)];
-        Some(slot.chunk.entry(at - slot.start))
+        let slots =
+            &self.slots[position / LIST_CHUNK_MESSAGES..self.slots.len() - messages_after / LIST_CHUNK_MESSAGES];
+        let slot = &slots[slots[1..].partition_point(|slot| slot.start <= position)];
+        Some(slot.chunk.entry(position - slot.start))
     }
 
     /// The message with the highest UID.
@@ -252,25 +253,26 @@ impl MessageList {
                 Edit::Remove(uid) => remove(slots, uid),
             }
         }
-        slots.map_or_else(|| self.clone(), Self::of_slots)
+        slots.map_or_else(|| self.clone(), Self::from_slots)
     }
 
     /// The same messages, in the chunks of `other` wherever those are equal.
     pub(super) fn sharing_with(&self, other: &Self) -> Self {
         let shared = self.slots.iter().map(|ours| {
             let len = ours.chunk.len();
-            let is_equal = |theirs: &&Slot| theirs.chunk.len() == len && ours.chunk.common(0, &theirs.chunk, 0) == len;
+            let is_equal =
+                |theirs: &&Slot| theirs.chunk.len() == len && ours.chunk.common_prefix_len(0, &theirs.chunk, 0) == len;
             let theirs = other.slots.get(slot_for(&other.slots, ours.chunk.uids[0]));
             theirs.filter(is_equal).unwrap_or(ours).clone()
         });
-        Self::of_slots(shared.collect())
+        Self::from_slots(shared.collect())
     }
 
     /// What differs in `newer`, in the order of UIDs. Shared chunks are not read.
     pub(super) fn differences<'a>(&'a self, newer: &'a Self) -> impl Iterator<Item = Difference<'a>> {
         let [mut old, mut new] = [self, newer].map(|list| Cursor {
             slots: &list.slots,
-            at: 0,
+            offset: 0,
         });
         std::iter::from_fn(move || {
             old.skip_common(&mut new);
@@ -280,7 +282,9 @@ impl MessageList {
                 (None, _) => Ordering::Greater,
             };
             match order {
-                Ordering::Less => old.take().map(|(at, entry)| Difference::Removed(at, entry.uid)),
+                Ordering::Less => old
+                    .take()
+                    .map(|(position, entry)| Difference::Removed(position, entry.uid)),
                 Ordering::Equal => Some(Difference::Changed(old.take()?.0, new.take()?.1)),
                 Ordering::Greater => Some(Difference::Added(new.take()?.1)),
             }
@@ -308,9 +312,9 @@ fn put(slots: &mut Vec<Slot>, entry: ViewEntry<'_>) {
         return slots.push(slot_of([entry]));
     };
     match chunk.uids.binary_search(&entry.uid) {
-        Ok(at) if chunk.entry(at) == entry => {}
-        Ok(at) => Arc::make_mut(chunk).set(at, entry),
-        Err(at) if chunk.len() < LIST_CHUNK_MESSAGES => Arc::make_mut(chunk).insert(at, entry),
+        Ok(position) if chunk.entry(position) == entry => {}
+        Ok(position) => Arc::make_mut(chunk).set(position, entry),
+        Err(position) if chunk.len() < LIST_CHUNK_MESSAGES => Arc::make_mut(chunk).insert(position, entry),
         Err(LIST_CHUNK_MESSAGES) if is_last => slots.push(slot_of([entry])),
         Err(_) => {
             let half = LIST_CHUNK_MESSAGES / 2;
@@ -328,7 +332,7 @@ fn remove(slots: &mut Vec<Slot>, uid: Uid) {
     };
     match chunk.uids.binary_search(&uid) {
         Ok(_) if chunk.len() == 1 => drop(slots.remove(index)),
-        Ok(at) => Arc::make_mut(chunk).remove(at),
+        Ok(position) => Arc::make_mut(chunk).remove(position),
         Err(_) => {}
     }
 }
@@ -336,30 +340,30 @@ fn remove(slots: &mut Vec<Slot>, uid: Uid) {
 /// The remainder of a list, starting at message `offset` of the first slot.
 struct Cursor<'a> {
     slots: &'a [Slot],
-    at: usize,
+    offset: usize,
 }
 
 impl<'a> Cursor<'a> {
     fn peek(&self) -> Option<Uid> {
-        Some(self.slots.first()?.chunk.uids[self.at])
+        Some(self.slots.first()?.chunk.uids[self.offset])
     }
 
     fn take(&mut self) -> Option<(usize, ViewEntry<'a>)> {
-        let (slot, at) = (self.slots.first()?, self.at);
+        let (slot, offset) = (self.slots.first()?, self.offset);
         self.advance(1);
-        Some((slot.start + at, slot.chunk.entry(at)))
+        Some((slot.start + offset, slot.chunk.entry(offset)))
     }
 
     fn advance(&mut self, steps: usize) {
-        self.at += steps;
-        if self.at == self.slots[0].chunk.len() {
-            (self.slots, self.at) = (&self.slots[1..], 0);
+        self.offset += steps;
+        if self.offset == self.slots[0].chunk.len() {
+            (self.slots, self.offset) = (&self.slots[1..], 0);
         }
     }
 
     fn skip_common(&mut self, other: &mut Self) {
         while let (Some(ours), Some(theirs)) = (self.slots.first(), other.slots.first()) {
-            let common = ours.chunk.common(self.at, &theirs.chunk, other.at);
+            let common = ours.chunk.common_prefix_len(self.offset, &theirs.chunk, other.offset);
             if common == 0 {
                 break;
             }
@@ -421,15 +425,15 @@ impl ListBuilder {
     }
 
     /// Adds the messages of another builder.
-    pub(super) fn append(&mut self, mut later: Self) {
+    pub(super) fn append(&mut self, mut other: Self) {
         self.end_chunk();
-        later.end_chunk();
-        self.slots.append(&mut later.slots);
+        other.end_chunk();
+        self.slots.append(&mut other.slots);
     }
 
     pub(super) fn finish(mut self) -> MessageList {
         self.end_chunk();
-        MessageList::of_slots(self.slots)
+        MessageList::from_slots(self.slots)
     }
 
     fn end_chunk(&mut self) {

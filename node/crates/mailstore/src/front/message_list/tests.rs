@@ -26,30 +26,38 @@ impl MessageList {
 
     /// The total memory of some lists in bytes. Shared data counts once.
     pub(crate) fn bytes_of<'a>(lists: impl IntoIterator<Item = &'a Self>) -> usize {
-        fn count<T: ?Sized>(seen: &mut HashMap<usize, usize>, shared: &Arc<T>, owned: usize) -> bool {
+        fn count<T: ?Sized>(counted_allocations: &mut HashMap<usize, usize>, shared: &Arc<T>, owned: usize) -> bool {
             let bytes = 2 * size_of::<usize>() + size_of_val(&**shared) + owned;
-            seen.insert(Arc::as_ptr(shared).addr(), bytes).is_none()
+            counted_allocations.insert(Arc::as_ptr(shared).addr(), bytes).is_none()
         }
-        let seen = &mut HashMap::new();
+        let counted_allocations = &mut HashMap::new();
         for list in lists {
-            count(seen, &list.slots, 0);
+            count(counted_allocations, &list.slots, 0);
             for Slot { chunk, .. } in list.slots.iter() {
-                count(seen, chunk, chunk.flags.capacity());
-                count(seen, &chunk.uids, chunk.uids.capacity() * size_of::<Uid>());
-                if count(seen, &chunk.keywords, chunk.keywords.0.capacity() * size_of::<usize>()) {
+                count(counted_allocations, chunk, chunk.flags.capacity());
+                count(
+                    counted_allocations,
+                    &chunk.uids,
+                    chunk.uids.capacity() * size_of::<Uid>(),
+                );
+                if count(
+                    counted_allocations,
+                    &chunk.keywords,
+                    chunk.keywords.0.capacity() * size_of::<usize>(),
+                ) {
                     for keywords in chunk.keywords.0.iter().flatten() {
-                        count(seen, keywords, keywords.as_bytes().len());
+                        count(counted_allocations, keywords, keywords.as_bytes().len());
                     }
                 }
             }
         }
-        seen.values().sum()
+        counted_allocations.values().sum()
     }
 }
 
 type Model<'a> = BTreeMap<Uid, ViewEntry<'a>>;
 
-fn assert_is(list: &MessageList, model: &Model<'_>) {
+fn assert_matches_model(list: &MessageList, model: &Model<'_>) {
     assert!(list.iter().eq(model.values().copied()));
     assert_eq!((list.len(), list.get(model.len())), (model.len(), None));
     for (at, entry) in model.values().enumerate() {
@@ -69,10 +77,10 @@ fn random_edits<'a>(rng: &mut StdRng, keywords: &'a [KeywordBits]) -> Vec<Edit<'
         rng.random_range(1..3 * chunk),
         [3, chunk, 3 * chunk][rng.random_range(0..3)],
     );
-    let removed = [0.0, 0.0, 0.5, 0.95, 1.0][rng.random_range(0..5)];
+    let removal_probability = [0.0, 0.0, 0.5, 0.95, 1.0][rng.random_range(0..5)];
     let numbers = (first..first + count).step_by(rng.random_range(1..3));
     let edit = |number| {
-        if rng.random_bool(removed) {
+        if rng.random_bool(removal_probability) {
             return Edit::Remove(uid(number));
         }
         let mut entry = entry(number, SystemFlags::SEEN);
@@ -91,11 +99,11 @@ fn list_matches_a_sorted_map_and_clones_are_unaffected() {
     let keywords = [&[1][..], &[2], &[0, 7]].map(KeywordBits::from_bytes);
     for seed in 0..6 {
         println!("seed {seed}");
-        let mut dice = StdRng::seed_from_u64(seed);
+        let mut rng = StdRng::seed_from_u64(seed);
         let (mut list, mut model) = (MessageList::default(), Model::new());
         for _ in 0..30 {
             let (old, old_model) = (list.clone(), model.clone());
-            let edits = random_edits(&mut dice, &keywords);
+            let edits = random_edits(&mut rng, &keywords);
             list = list.edited(edits.iter().copied());
             for edit in edits {
                 match edit {
@@ -103,7 +111,7 @@ fn list_matches_a_sorted_map_and_clones_are_unaffected() {
                     Edit::Remove(uid) => model.remove(&uid),
                 };
             }
-            assert_is(&list, &model);
+            assert_matches_model(&list, &model);
             assert!(old.iter().eq(old_model.values().copied()));
             let patched = old.edited(old.differences(&list).map(Difference::edit));
             assert!(patched.sharing_with(&old).iter().eq(list.iter()));
@@ -115,14 +123,14 @@ fn list_matches_a_sorted_map_and_clones_are_unaffected() {
 fn change_to_the_largest_mailbox_copies_few_bytes() {
     let messages = MESSAGES_PER_MAILBOX as usize;
     let list = MessageList::plain(messages);
-    let one = MessageList::bytes_of([&list]);
-    assert!(one < messages * 21 / 4, "{one}");
-    let seen = |number| Edit::Put(entry(number, SystemFlags::SEEN));
-    for edit in [seen(7), seen(messages as u32 + 1), Edit::Remove(uid(7))] {
+    let single_list_bytes = MessageList::bytes_of([&list]);
+    assert!(single_list_bytes < messages * 21 / 4, "{single_list_bytes}");
+    let mark_seen = |number| Edit::Put(entry(number, SystemFlags::SEEN));
+    for edit in [mark_seen(7), mark_seen(messages as u32 + 1), Edit::Remove(uid(7))] {
         let changed = list.edited([edit].into_iter());
         assert_eq!(list.differences(&changed).count(), 1);
-        assert!(MessageList::bytes_of([&list, &changed]) < one + one / 200);
+        assert!(MessageList::bytes_of([&list, &changed]) < single_list_bytes + single_list_bytes / 200);
     }
-    let in_every_chunk = list.edited((1..=messages as u32).step_by(LIST_CHUNK_MESSAGES).map(seen));
-    assert!(MessageList::bytes_of([&list, &in_every_chunk]) < one + one / 4);
+    let in_every_chunk = list.edited((1..=messages as u32).step_by(LIST_CHUNK_MESSAGES).map(mark_seen));
+    assert!(MessageList::bytes_of([&list, &in_every_chunk]) < single_list_bytes + single_list_bytes / 4);
 }

@@ -23,7 +23,7 @@ pub(super) type Targets = BTreeMap<MailboxId, Option<MailboxName>>;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RestoredEntries {
     /// Entries restored.
-    pub done: u64,
+    pub restored: u64,
     /// Entries skipped because of the account's limits.
     pub skipped: u64,
 }
@@ -35,17 +35,17 @@ impl Account {
     /// See [`StoreError`].
     pub async fn restore_metadata(
         &self,
-        past: &Account,
+        backup: &Account,
         selection: &RestoreSelection,
     ) -> Result<RestoredEntries, StoreError> {
         let mut outcome = RestoredEntries::default();
-        let missing = with_retries(|| self.missing_entries(past, &selection.targets)).await?;
-        let mut capacity = match selection.beside {
+        let missing = with_retries(|| self.missing_entries(backup, &selection.targets)).await?;
+        let mut capacity = match selection.restored_folder {
             Some(_) if !missing.is_empty() => Some(with_retries(|| self.restored_entry_capacity()).await?),
             _ => None,
         };
         for (from, to, name) in missing {
-            let Some(value) = past.entry_value(from, &name).await? else {
+            let Some(value) = backup.entry_value(from, &name).await? else {
                 continue;
             };
             let fits = capacity
@@ -53,7 +53,7 @@ impl Account {
                 .is_none_or(|capacity| try_reserve(capacity, &name, &value));
             let add = || self.try_set_entry(to.clone(), name.clone(), value.clone());
             match if fits { with_retries(add).await } else { Ok(false) } {
-                Ok(true) => outcome.done += 1,
+                Ok(true) => outcome.restored += 1,
                 Ok(false) => outcome.skipped += 1,
                 // The owner has deleted the mailbox in the meantime, or the mailbox was only a parent of folders that have since
                 // moved elsewhere.
@@ -67,25 +67,25 @@ impl Account {
     /// Returns the backup's entries that their targets lack, as (source mailbox, target, name).
     pub(super) async fn missing_entries(
         &self,
-        past: &Account,
+        backup: &Account,
         targets: &Targets,
     ) -> Result<Vec<(MailboxId, Option<MailboxName>, EntryName)>, StoreError> {
-        let (then, now) = (past.all_entries().await?, self.all_entries().await?);
+        let (backup_entries, live_entries) = (backup.all_entries().await?, self.all_entries().await?);
         let list = self.list(Freshness::Seen).await?;
-        let missing = then.into_iter().filter_map(|(from, name)| {
+        let missing = backup_entries.into_iter().filter_map(|(from, name)| {
             let to = targets.get(&from)?.clone();
-            let today = match &to {
-                Some(to) => list.named(to.as_str()).map(|info| info.id),
+            let live_mailbox = match &to {
+                Some(to) => list.by_name(to.as_str()).map(|info| info.id),
                 None => Some(TOP),
             };
-            let is_there = today.is_some_and(|today| now.contains(&(today, name.clone())));
-            (!is_there).then_some((from, to, name))
+            let exists = live_mailbox.is_some_and(|live_mailbox| live_entries.contains(&(live_mailbox, name.clone())));
+            (!exists).then_some((from, to, name))
         });
         Ok(missing.collect())
     }
 
     async fn all_entries(&self) -> Result<BTreeSet<(MailboxId, EntryName)>, StoreError> {
-        if !self.has_metadata() {
+        if !self.supports_metadata() {
             return Ok(BTreeSet::new());
         }
         let (account, mailbox) = (self.id(), None);

@@ -20,7 +20,8 @@ use super::{Account, ErrorClass, Freshness, Mailstore, StoreError};
 use crate::command::{RestoreMailbox, RestoreMessages, RestoredItem};
 use crate::id::RestoreStep;
 use crate::limits::{
-    APPEND_BYTES_MAX, APPEND_ITEM_BYTES, DETAILS_PER_QUERY, RESTORE_PAUSE, RESTORE_STEP_BYTES, RESTORE_TRIES,
+    APPEND_BYTES_MAX, APPEND_ITEM_BYTES, DETAILS_PER_QUERY, RESTORE_ATTEMPTS_MAX, RESTORE_RETRY_DELAY,
+    RESTORE_STEP_BYTES,
 };
 use crate::query::Details;
 use crate::record::Amount;
@@ -32,16 +33,16 @@ pub struct RestoreProgress {
     /// The index of its folder in the selection.
     pub folder: usize,
     /// The messages restored.
-    pub done: Amount,
+    pub restored: Amount,
     /// Messages without an intact body in the backup.
     pub missing_bodies: Vec<Details>,
 }
 
 /// The restore of one folder.
 struct FolderRestore<'r> {
-    past: &'r Account,
+    backup: &'r Account,
     account: &'r Account,
-    to: MailboxId,
+    target_mailbox: MailboxId,
     keywords: Vec<Keyword>,
     /// Flags to clear. In a live mailbox, the next EXPUNGE would remove a message with `\Deleted` again.
     cleared_flags: SystemFlags,
@@ -50,7 +51,7 @@ struct FolderRestore<'r> {
 impl Mailstore {
     /// Whether a group is known to have reached [`Level::BACKUP`].
     #[must_use]
-    pub fn has_restore(&self, group: GroupId) -> bool {
+    pub fn supports_restore(&self, group: GroupId) -> bool {
         self.client().level(group) >= Level::BACKUP
     }
 }
@@ -64,48 +65,49 @@ impl Account {
     /// refuses an entry.
     pub async fn restore(
         &self,
-        past: &Account,
+        backup: &Account,
         selection: &RestoreSelection,
         space: &mut impl RestoreSpace,
         mut progress: impl FnMut(RestoreProgress),
     ) -> Result<(), StoreError> {
-        let (mut after, beside) = (selection.after, selection.beside);
-        for (at, folder) in selection.folders.iter().enumerate() {
-            if folder.exists && folder.uids.is_empty() && beside.is_none() {
+        let (mut previous_step, restored_folder) = (selection.previous_step, selection.restored_folder);
+        for (folder_index, folder) in selection.folders.iter().enumerate() {
+            if folder.exists && folder.uids.is_empty() && restored_folder.is_none() {
                 continue;
             }
-            let make = RestoreMailbox {
+            let create_command = RestoreMailbox {
                 account: self.id(),
-                name: folder.into.clone(),
-                subscribes: folder.was_subscribed && beside.is_none(),
-                beside,
+                name: folder.target.clone(),
+                subscribes: folder.was_subscribed && restored_folder.is_none(),
+                restored_folder,
             };
             let restoring = FolderRestore {
-                past,
+                backup,
                 account: self,
-                to: with_retries(|| self.run(make.clone(), None)).await?,
-                keywords: past.mailbox(folder.id, Freshness::Seen).await?.keywords,
-                cleared_flags: beside.map_or(SystemFlags::DELETED, |_| SystemFlags::NONE),
+                target_mailbox: with_retries(|| self.run(create_command.clone(), None)).await?,
+                keywords: backup.mailbox(folder.id, Freshness::Seen).await?.keywords,
+                cleared_flags: restored_folder.map_or(SystemFlags::DELETED, |_| SystemFlags::NONE),
             };
             progress(RestoreProgress {
-                folder: at,
+                folder: folder_index,
                 ..RestoreProgress::default()
             });
             for uids in folder.uids.chunks(DETAILS_PER_QUERY) {
-                let mut left = uids;
-                while !left.is_empty() {
-                    let mut messages = past.next_details(folder.id, &mut left, true).await?;
+                let mut remaining_uids = uids;
+                while !remaining_uids.is_empty() {
+                    let mut messages = backup.next_details(folder.id, &mut remaining_uids, true).await?;
                     while !messages.is_empty() {
-                        let some: Vec<_> = messages.drain(..restoring.batch_len(&messages)).collect();
-                        let bytes = with_retries(|| self.bytes_to_store(&some)).await?;
+                        let batch: Vec<_> = messages.drain(..restoring.batch_len(&messages)).collect();
+                        let bytes = with_retries(|| self.bytes_to_store(&batch)).await?;
                         space.reserve(self.group(), bytes).await.map_err(StoreError::NoSpace)?;
                         let step = RestoreStep::random();
-                        let (done, lacking) = with_retries(|| restoring.step(&some, after, step)).await?;
-                        after = Some(step);
+                        let (restored, missing_bodies) =
+                            with_retries(|| restoring.step(&batch, previous_step, step)).await?;
+                        previous_step = Some(step);
                         progress(RestoreProgress {
-                            folder: at,
-                            done,
-                            missing_bodies: lacking,
+                            folder: folder_index,
+                            restored,
+                            missing_bodies,
                         });
                     }
                 }
@@ -119,12 +121,12 @@ impl Account {
     async fn next_details(
         &self,
         mailbox: MailboxId,
-        left: &mut &[Uid],
+        remaining_uids: &mut &[Uid],
         structure: bool,
     ) -> Result<Vec<Details>, StoreError> {
-        let (found, more) = self.details(mailbox, left, structure).await?;
-        *left = match found.last().filter(|_| more) {
-            Some(last) => &left[left.partition_point(|uid| *uid <= last.summary.uid)..],
+        let (found, has_more) = self.details(mailbox, remaining_uids, structure).await?;
+        *remaining_uids = match found.last().filter(|_| has_more) {
+            Some(last) => &remaining_uids[remaining_uids.partition_point(|uid| *uid <= last.summary.uid)..],
             None => &[],
         };
         Ok(found)
@@ -159,29 +161,29 @@ impl FolderRestore<'_> {
     async fn step(
         &self,
         messages: &[Details],
-        after: Option<RestoreStep>,
+        previous_step: Option<RestoreStep>,
         step: RestoreStep,
     ) -> Result<(Amount, Vec<Details>), StoreError> {
-        let sources = self.account.sources(self.past, messages).await?;
-        let (mut items, mut done, mut lacking) = (Vec::new(), Amount::default(), Vec::new());
+        let sources = self.account.body_sources(self.backup, messages).await?;
+        let (mut items, mut restored, mut missing_bodies) = (Vec::new(), Amount::default(), Vec::new());
         for (message, source) in messages.iter().zip(sources) {
             match source {
                 Some(source) => {
                     items.push(self.item(message, source));
-                    done = done.plus(Amount::of(&message.summary.hot));
+                    restored = restored.plus(Amount::of(&message.summary.hot));
                 }
-                None => lacking.push(message.clone()),
+                None => missing_bodies.push(message.clone()),
             }
         }
         let command = RestoreMessages {
             account: self.account.id(),
-            mailbox: self.to,
-            after,
+            mailbox: self.target_mailbox,
+            previous_step,
             step,
             messages: items,
         };
         self.account.run(command, None).await?;
-        Ok((done, lacking))
+        Ok((restored, missing_bodies))
     }
 
     fn item(&self, message: &Details, source: BodySource) -> RestoredItem {
@@ -200,11 +202,11 @@ impl FolderRestore<'_> {
 
 /// Retries an idempotent step, so that a long restore survives a leader change or a broken connection to the backup.
 async fn with_retries<T, F: Future<Output = Result<T, StoreError>>>(step: impl Fn() -> F) -> Result<T, StoreError> {
-    for _ in 1..RESTORE_TRIES {
+    for _ in 1..RESTORE_ATTEMPTS_MAX {
         match step().await {
             Err(error) if matches!(error.class(), ErrorClass::Temporary | ErrorClass::Uncertain) => {
                 tracing::debug!(%error, "a restore step failed, will retry");
-                tokio::time::sleep(RESTORE_PAUSE).await;
+                tokio::time::sleep(RESTORE_RETRY_DELAY).await;
             }
             outcome => return outcome,
         }

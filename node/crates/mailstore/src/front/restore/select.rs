@@ -11,7 +11,9 @@ use super::metadata::Targets;
 use crate::command::RestoredFolderOptions;
 use crate::front::{Account, Freshness, StoreError};
 use crate::id::{RestoreStep, Snapshot};
-use crate::limits::{COPIES_LOOKS_MAX, DETAILS_PER_QUERY, MAILBOXES_MAX, MESSAGES_PER_ACCOUNT, RESTORED_PERCENT_MAX};
+use crate::limits::{
+    COPY_SCAN_PASSES_MAX, DETAILS_PER_QUERY, MAILBOXES_MAX, MESSAGES_PER_ACCOUNT, RESTORED_PERCENT_MAX,
+};
 use crate::query::{GetRestores, MailboxInfo, MailboxList};
 use crate::record::Amount;
 use crate::rejection::Rejection;
@@ -77,8 +79,8 @@ pub struct RestoreSelection {
     /// The number of metadata entries to restore.
     pub entries: u64,
     pub(super) targets: Targets,
-    pub(super) beside: Option<RestoredFolderOptions>,
-    pub(super) after: Option<RestoreStep>,
+    pub(super) restored_folder: Option<RestoredFolderOptions>,
+    pub(super) previous_step: Option<RestoreStep>,
 }
 
 /// One folder in the backup.
@@ -87,7 +89,7 @@ pub struct RestoreFolder {
     /// Its name in the backup.
     pub name: String,
     /// The folder that gets its mail.
-    pub into: MailboxName,
+    pub target: MailboxName,
     /// Whether the target folder exists in the account.
     pub exists: bool,
     /// The messages to restore.
@@ -107,21 +109,21 @@ impl RestoreSelection {
         missing.fold(Amount::default(), Amount::plus)
     }
 
-    fn check_capacity(&self, now: &MailboxList) -> Result<(), RestoreError> {
-        let mailboxes = now.mailboxes.len() + self.folders.iter().filter(|folder| !folder.exists).count();
-        let messages: u64 = now.mailboxes.iter().map(|info| u64::from(info.messages)).sum();
+    fn check_capacity(&self, live_list: &MailboxList) -> Result<(), RestoreError> {
+        let mailboxes = live_list.mailboxes.len() + self.folders.iter().filter(|folder| !folder.exists).count();
+        let messages: u64 = live_list.mailboxes.iter().map(|info| u64::from(info.messages)).sum();
         let counts = [
             ("folders", mailboxes as u64, MAILBOXES_MAX as u64),
             ("messages", messages + self.amount().messages, MESSAGES_PER_ACCOUNT),
         ];
         let mut counts = counts.into_iter();
-        let crowded = counts.find(|(_, count, limit)| 100 * count > RESTORED_PERCENT_MAX * limit);
-        crowded.map_or(Ok(()), |(what, ..)| Err(RestoreError::NearLimit(what)))
+        let exceeded = counts.find(|(_, count, limit)| 100 * count > RESTORED_PERCENT_MAX * limit);
+        exceeded.map_or(Ok(()), |(what, ..)| Err(RestoreError::NearLimit(what)))
     }
 }
 
 /// One message in one mailbox.
-struct Instance {
+struct MessageInstance {
     email: EmailId,
     uid: Uid,
     size: u32,
@@ -139,81 +141,90 @@ impl Account {
     /// See [`RestoreError`].
     pub async fn select_to_restore(
         &self,
-        past: &Account,
+        backup: &Account,
         filter: &RestoreFilter,
         mode: &RestoreMode,
     ) -> Result<RestoreSelection, RestoreError> {
         // Read this first, so that the group rejects a selection that misses what a concurrent restore has added.
         let account = self.id();
-        let after = self.query(Freshness::Latest, GetRestores { account }).await?.last_step;
-        let (then, now) = (past.list(Freshness::Seen).await?, self.list(Freshness::Seen).await?);
-        let own: Vec<_> = then.ordinary().collect();
-        if let Some(unknown) = filter.folders.iter().find(|name| then.named(name.as_str()).is_none()) {
+        let previous_step = self.query(Freshness::Latest, GetRestores { account }).await?.last_step;
+        let (backup_list, live_list) = (backup.list(Freshness::Seen).await?, self.list(Freshness::Seen).await?);
+        let ordinary_mailboxes: Vec<_> = backup_list.ordinary().collect();
+        if let Some(unknown) = filter
+            .folders
+            .iter()
+            .find(|name| backup_list.by_name(name.as_str()).is_none())
+        {
             return Err(RestoreError::NoSuchFolder(unknown.clone()));
         }
-        let (top, beside) = mode.top(snapshot(past, &own), &now).unzip();
+        let (top, restored_folder) = mode
+            .top_folder(snapshot(backup, &ordinary_mailboxes), &live_list)
+            .unzip();
         let follows_moves = *mode == RestoreMode::InPlace { with_copies: false };
         let mut copies = self.copies_below(top.as_deref()).await?;
-        let name_now = |info: &MailboxInfo| match &top {
+        let target_name = |info: &MailboxInfo| match &top {
             Some(top) => format!("{top}{SEPARATOR}{}", info.name),
-            None if past.id() == account => current_name(info, &then, &now),
+            None if backup.id() == account => current_name(info, &backup_list, &live_list),
             None => info.name.clone(),
         };
-        let targets = filter.metadata_targets(&own, beside.is_none(), name_now);
-        let mut open = Vec::new();
-        for info in own.into_iter().filter(|info| !info.no_select) {
-            let is_selected = filter.covers(&info.name);
+        let targets = filter.metadata_targets(&ordinary_mailboxes, restored_folder.is_none(), target_name);
+        let mut unmatched_folders = Vec::new();
+        for info in ordinary_mailboxes.into_iter().filter(|info| !info.no_select) {
+            let is_selected = filter.matches_folder(&info.name);
             if !is_selected && !follows_moves {
                 continue;
             }
-            let into = name_now(info);
-            let there = now.named(&into).filter(|there| !there.no_select).map(|there| there.id);
-            let mail = past.instances(info.id, 1).await?;
+            let target = target_name(info);
+            let target_id = live_list
+                .by_name(&target)
+                .filter(|target_id| !target_id.no_select)
+                .map(|target_id| target_id.id);
+            let mail = backup.instances(info.id, 1).await?;
             let are_selected = match is_selected {
-                true => past.match_mail(&mail, filter).await?,
+                true => backup.match_mail(&mail, filter).await?,
                 false => vec![false; mail.len()],
             };
             let (mut missing, mut present) = (Vec::new(), 0);
-            for (one, is_selected) in mail.into_iter().zip(are_selected) {
-                match take_copy(&mut copies, one.email, |has| Some(has) == there) {
+            for (message, is_selected) in mail.into_iter().zip(are_selected) {
+                match take_copy(&mut copies, message.email, |mailbox_id| Some(mailbox_id) == target_id) {
                     Some(_) => present += u64::from(is_selected),
-                    None => missing.push((one, is_selected)),
+                    None => missing.push((message, is_selected)),
                 }
             }
             let folder = is_selected.then(|| {
-                MailboxName::new(&into).map(|into| RestoreFolder {
+                MailboxName::new(&target).map(|target| RestoreFolder {
                     name: info.name.clone(),
-                    into,
-                    exists: there.is_some(),
+                    target,
+                    exists: target_id.is_some(),
                     missing: Amount::default(),
                     present,
                     id: info.id,
-                    was_subscribed: then.is_subscribed(&info.name),
+                    was_subscribed: backup_list.is_subscribed(&info.name),
                     uids: Vec::new(),
                 })
             });
             let folder = folder.transpose();
-            open.push((folder.map_err(|_| RestoreError::LongName(info.name.clone()))?, missing));
+            unmatched_folders.push((folder.map_err(|_| RestoreError::LongName(info.name.clone()))?, missing));
         }
         if !follows_moves {
             copies.clear();
         }
-        let (mut folders, moved) = match_moved_messages(open, copies, &now);
+        let (mut folders, moved) = match_moved_messages(unmatched_folders, copies, &live_list);
         folders.retain(|folder| !filter.reads_headers() || folder.present + folder.missing.messages > 0);
         let selection = RestoreSelection {
             folders,
             moved,
-            entries: self.missing_entries(past, &targets).await?.len() as u64,
+            entries: self.missing_entries(backup, &targets).await?.len() as u64,
             targets,
-            beside,
-            after,
+            restored_folder,
+            previous_step,
         };
-        beside.map_or(Ok(()), |_| selection.check_capacity(&now))?;
+        restored_folder.map_or(Ok(()), |_| selection.check_capacity(&live_list))?;
         Ok(selection)
     }
 
-    async fn match_mail(&self, mail: &[Instance], filter: &RestoreFilter) -> Result<Vec<bool>, StoreError> {
-        let bodies: Vec<_> = mail.iter().map(|one| one.body).collect();
+    async fn match_mail(&self, mail: &[MessageInstance], filter: &RestoreFilter) -> Result<Vec<bool>, StoreError> {
+        let bodies: Vec<_> = mail.iter().map(|message| message.body).collect();
         self.match_headlines(&bodies, filter.from.as_deref(), filter.subject.as_deref())
             .await
     }
@@ -222,25 +233,28 @@ impl Account {
     ///
     /// A message may move concurrently into a mailbox that was already scanned, so this rescans newly added messages.
     async fn copies_below(&self, top: Option<&str>) -> Result<Copies, StoreError> {
-        let (mut copies, mut read_to) = (Copies::new(), BTreeMap::new());
-        for _ in 0..COPIES_LOOKS_MAX {
-            let (list, mut is_new) = (self.list(Freshness::Latest).await?, false);
+        let (mut copies, mut scanned_uid_next) = (Copies::new(), BTreeMap::new());
+        for _ in 0..COPY_SCAN_PASSES_MAX {
+            let (list, mut has_new_messages) = (self.list(Freshness::Latest).await?, false);
             for info in &list.mailboxes {
-                let from = read_to.get(&info.id).copied().unwrap_or(1);
+                let from = scanned_uid_next.get(&info.id).copied().unwrap_or(1);
                 if list.restored_top(&info.name).map(|found| found.name.as_str()) != top || from >= info.uid_next {
                     continue;
                 }
-                is_new = true;
-                read_to.insert(info.id, info.uid_next);
+                has_new_messages = true;
+                scanned_uid_next.insert(info.id, info.uid_next);
                 let mail = match self.instances(info.id, from).await {
                     Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => continue,
                     mail => mail?,
                 };
-                for one in mail.into_iter().filter(|one| u64::from(one.uid.get()) < info.uid_next) {
-                    copies.entry(one.email).or_default().push(info.id);
+                for message in mail
+                    .into_iter()
+                    .filter(|message| u64::from(message.uid.get()) < info.uid_next)
+                {
+                    copies.entry(message.email).or_default().push(info.id);
                 }
             }
-            if !is_new {
+            if !has_new_messages {
                 break;
             }
         }
@@ -248,37 +262,44 @@ impl Account {
     }
 
     /// The messages of a mailbox from a UID on.
-    async fn instances(&self, mailbox: MailboxId, from_uid: u64) -> Result<Vec<Instance>, StoreError> {
-        let (mut all, mut next) = (Vec::new(), u32::try_from(from_uid).ok());
+    async fn instances(&self, mailbox: MailboxId, from_uid: u64) -> Result<Vec<MessageInstance>, StoreError> {
+        let (mut messages, mut next) = (Vec::new(), u32::try_from(from_uid).ok());
         while let Some(from) = next {
             let page = self.hot_page(mailbox, from, u32::MAX).await?;
             let uids = page.messages().map(|message| message.map(|(uid, _)| uid));
             let uids: Vec<_> = uids.collect::<Result<_, _>>()?;
-            for mut left in uids.chunks(DETAILS_PER_QUERY) {
-                while !left.is_empty() {
-                    let found = self.next_details(mailbox, &mut left, false).await?.into_iter();
-                    all.extend(found.filter(|one| !one.summary.expunged).map(|one| Instance {
-                        email: one.cold.email,
-                        uid: one.summary.uid,
-                        size: one.summary.hot.size,
-                        body: one.summary.hot.body,
-                    }));
+            for mut remaining_uids in uids.chunks(DETAILS_PER_QUERY) {
+                while !remaining_uids.is_empty() {
+                    let found = self
+                        .next_details(mailbox, &mut remaining_uids, false)
+                        .await?
+                        .into_iter();
+                    messages.extend(
+                        found
+                            .filter(|details| !details.summary.expunged)
+                            .map(|details| MessageInstance {
+                                email: details.cold.email,
+                                uid: details.summary.uid,
+                                size: details.summary.hot.size,
+                                body: details.summary.hot.body,
+                            }),
+                    );
                 }
                 tokio::task::yield_now().await;
             }
             next = page.next;
         }
-        Ok(all)
+        Ok(messages)
     }
 }
 
 impl RestoreFilter {
-    fn covers(&self, name: &str) -> bool {
-        let has = |folder: &MailboxName| {
+    fn matches_folder(&self, name: &str) -> bool {
+        let contains_name = |folder: &MailboxName| {
             let rest = name.strip_prefix(folder.as_str());
             rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(SEPARATOR))
         };
-        self.folders.is_empty() || self.folders.iter().any(has)
+        self.folders.is_empty() || self.folders.iter().any(contains_name)
     }
 
     /// Selects the mailboxes whose metadata is restored; none if the filter searches for individual messages. Server metadata
@@ -288,15 +309,15 @@ impl RestoreFilter {
         &self,
         mailboxes: &[&MailboxInfo],
         is_in_place: bool,
-        name_now: impl Fn(&MailboxInfo) -> String,
+        target_name: impl Fn(&MailboxInfo) -> String,
     ) -> Targets {
         let mut targets = Targets::new();
         if self.reads_headers() {
             return targets;
         }
-        for info in mailboxes.iter().filter(|info| self.covers(&info.name)) {
+        for info in mailboxes.iter().filter(|info| self.matches_folder(&info.name)) {
             // The selection refuses a name that is too long.
-            if let Ok(name) = MailboxName::new(&name_now(info)) {
+            if let Ok(name) = MailboxName::new(&target_name(info)) {
                 targets.insert(info.id, Some(name));
             }
         }
@@ -313,24 +334,24 @@ impl RestoreFilter {
 
 impl RestoreMode {
     /// Returns the name and settings of the restored top folder for a snapshot.
-    fn top(&self, of: Snapshot, now: &MailboxList) -> Option<(String, RestoredFolderOptions)> {
+    fn top_folder(&self, snapshot: Snapshot, live_list: &MailboxList) -> Option<(String, RestoredFolderOptions)> {
         let &Self::Beside {
             ref top,
-            lifetime_ms: kept_ms,
+            lifetime_ms: folder_lifetime_ms,
             is_visible: is_shown,
         } = self
         else {
             return None;
         };
-        let is_same = |info: &&MailboxInfo| info.restored.is_some_and(|restored| restored.snapshot == of);
-        let known = now.mailboxes.iter().find(is_same).map(|info| info.name.clone());
+        let is_same = |info: &&MailboxInfo| info.restored.is_some_and(|restored| restored.snapshot == snapshot);
+        let existing_name = live_list.mailboxes.iter().find(is_same).map(|info| info.name.clone());
         let mut names = std::iter::once(top.clone()).chain((2_u32..).map(|number| format!("{top} ({number})")));
-        let name = known.or_else(|| names.find(|name| now.named(name).is_none()))?;
+        let name = existing_name.or_else(|| names.find(|name| live_list.by_name(name).is_none()))?;
         Some((
             name,
             RestoredFolderOptions {
-                snapshot: of,
-                lifetime_ms: kept_ms,
+                snapshot,
+                lifetime_ms: folder_lifetime_ms,
                 is_visible: is_shown,
             },
         ))
@@ -338,9 +359,9 @@ impl RestoreMode {
 }
 
 /// Hashes the state of an account's ordinary mailboxes. A restore into a separate top-level folder does not change the hash.
-fn snapshot(past: &Account, mailboxes: &[&MailboxInfo]) -> Snapshot {
+fn snapshot(backup: &Account, mailboxes: &[&MailboxInfo]) -> Snapshot {
     let mut hasher = blake3::Hasher::new();
-    hasher.update(&past.id().0.to_be_bytes());
+    hasher.update(&backup.id().0.to_be_bytes());
     for info in mailboxes {
         hasher.update(&info.uid_validity.get().to_be_bytes());
         hasher.update(&info.highest_modseq.0.to_be_bytes());
@@ -352,56 +373,57 @@ fn snapshot(past: &Account, mailboxes: &[&MailboxInfo]) -> Snapshot {
 }
 
 /// Returns a mailbox's current name. If it is gone, returns its old name under the nearest ancestor that still exists.
-fn current_name(info: &MailboxInfo, then: &MailboxList, now: &MailboxList) -> String {
+fn current_name(info: &MailboxInfo, backup_list: &MailboxList, live_list: &MailboxList) -> String {
     let ends = info.name.match_indices(SEPARATOR).map(|(at, _)| at);
-    let below = |end: usize| {
-        let (above, rest) = info.name.split_at(end);
-        let was = then.named(above)?;
-        let is_same = |is: &&MailboxInfo| (is.id, is.uid_validity) == (was.id, was.uid_validity);
-        Some(format!("{}{rest}", now.mailboxes.iter().find(is_same)?.name))
+    let name_below_ancestor = |end: usize| {
+        let (ancestor_name, rest) = info.name.split_at(end);
+        let ancestor = backup_list.by_name(ancestor_name)?;
+        let is_same =
+            |candidate: &&MailboxInfo| (candidate.id, candidate.uid_validity) == (ancestor.id, ancestor.uid_validity);
+        Some(format!("{}{rest}", live_list.mailboxes.iter().find(is_same)?.name))
     };
-    let nearest = ends.chain([info.name.len()]).rev().find_map(below);
+    let nearest = ends.chain([info.name.len()]).rev().find_map(name_below_ancestor);
     nearest.unwrap_or_else(|| info.name.clone())
 }
 
 /// Removes one copy of a message whose mailbox satisfies `is_match`, and returns that mailbox.
-fn take_copy(copies: &mut Copies, email: EmailId, fits: impl Fn(MailboxId) -> bool) -> Option<MailboxId> {
+fn take_copy(copies: &mut Copies, email: EmailId, is_match: impl Fn(MailboxId) -> bool) -> Option<MailboxId> {
     let mailboxes = copies.get_mut(&email)?;
-    let at = mailboxes.iter().position(|mailbox| fits(*mailbox))?;
-    Some(mailboxes.swap_remove(at))
+    let index = mailboxes.iter().position(|mailbox| is_match(*mailbox))?;
+    Some(mailboxes.swap_remove(index))
 }
 
 /// A backup folder (`None` if not selected) and the messages that have left it, each with whether it is selected.
-type UnmatchedFolder = (Option<RestoreFolder>, Vec<(Instance, bool)>);
+type UnmatchedFolder = (Option<RestoreFolder>, Vec<(MessageInstance, bool)>);
 
 /// Matches messages that have left their folder with copies in other folders. The unmatched selected messages are restored.
 fn match_moved_messages(
-    open: Vec<UnmatchedFolder>,
+    unmatched_folders: Vec<UnmatchedFolder>,
     mut copies: Copies,
-    now: &MailboxList,
+    live_list: &MailboxList,
 ) -> (Vec<RestoreFolder>, BTreeMap<String, u64>) {
-    for (one, _) in open
+    for (message, _) in unmatched_folders
         .iter()
-        .flat_map(|(_, left)| left)
+        .flat_map(|(_, unmatched_messages)| unmatched_messages)
         .filter(|(_, is_selected)| !is_selected)
     {
-        take_copy(&mut copies, one.email, |_| true);
+        take_copy(&mut copies, message.email, |_| true);
     }
     let (mut folders, mut moved) = (Vec::new(), BTreeMap::<MailboxId, u64>::new());
-    for (folder, left) in open {
+    for (folder, unmatched_messages) in unmatched_folders {
         let Some(mut folder) = folder else { continue };
-        for (one, _) in left.into_iter().filter(|(_, is_selected)| *is_selected) {
-            if let Some(mailbox) = take_copy(&mut copies, one.email, |_| true) {
+        for (message, _) in unmatched_messages.into_iter().filter(|(_, is_selected)| *is_selected) {
+            if let Some(mailbox) = take_copy(&mut copies, message.email, |_| true) {
                 folder.present += 1;
                 *moved.entry(mailbox).or_default() += 1;
             } else {
-                folder.uids.push(one.uid);
+                folder.uids.push(message.uid);
                 folder.missing.messages += 1;
-                folder.missing.bytes += u64::from(one.size);
+                folder.missing.bytes += u64::from(message.size);
             }
         }
         folders.push(folder);
     }
-    let named = |info: &MailboxInfo| Some((info.name.clone(), *moved.get(&info.id)?));
-    (folders, now.mailboxes.iter().filter_map(named).collect())
+    let name_and_count = |info: &MailboxInfo| Some((info.name.clone(), *moved.get(&info.id)?));
+    (folders, live_list.mailboxes.iter().filter_map(name_and_count).collect())
 }

@@ -19,12 +19,12 @@ impl Account {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn bytes_to_restore(&self, past: &Account, selection: &RestoreSelection) -> Result<u64, StoreError> {
+    pub async fn bytes_to_restore(&self, backup: &Account, selection: &RestoreSelection) -> Result<u64, StoreError> {
         let mut bytes = 0;
         for folder in &selection.folders {
-            for mut left in folder.uids.chunks(DETAILS_PER_QUERY) {
-                while !left.is_empty() {
-                    let messages = past.next_details(folder.id, &mut left, true).await?;
+            for mut remaining_uids in folder.uids.chunks(DETAILS_PER_QUERY) {
+                while !remaining_uids.is_empty() {
+                    let messages = backup.next_details(folder.id, &mut remaining_uids, true).await?;
                     bytes += with_retries(|| self.bytes_to_store(&messages)).await?;
                 }
             }

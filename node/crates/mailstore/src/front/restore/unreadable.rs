@@ -23,13 +23,16 @@ impl Account {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn find_unreadable(&self, (first, first_uid): (MailboxId, u32)) -> Result<Unreadable, StoreError> {
+    pub async fn find_unreadable(
+        &self,
+        (first_mailbox, first_uid): (MailboxId, u32),
+    ) -> Result<Unreadable, StoreError> {
         let mut mailboxes = self.list(Freshness::Latest).await?.mailboxes;
-        mailboxes.retain(|info| info.id >= first && info.messages > 0);
+        mailboxes.retain(|info| info.id >= first_mailbox && info.messages > 0);
         mailboxes.sort_by_key(|info| info.id);
         let (mut found, mut bytes) = (Unreadable::default(), 0);
         for info in mailboxes {
-            let from = if info.id == first { first_uid } else { 1 };
+            let from = if info.id == first_mailbox { first_uid } else { 1 };
             let page = match self.hot_page(info.id, from, u32::MAX).await {
                 Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => continue,
                 page => page?,
@@ -45,9 +48,16 @@ impl Account {
                 uids.push(uid);
             }
             // A concurrently expunged message has no body either. The second check excludes it.
-            let suspects = Vec::from_iter(self.unreadable_of(info.id, &uids).await?.iter().map(|one| one.uid));
+            let suspects = Vec::from_iter(
+                self.unreadable_of(info.id, &uids)
+                    .await?
+                    .iter()
+                    .map(|summary| summary.uid),
+            );
             let unreadable = self.unreadable_of(info.id, &suspects).await?.into_iter();
-            found.messages.extend(unreadable.map(|one| (info.name.clone(), one)));
+            found
+                .messages
+                .extend(unreadable.map(|summary| (info.name.clone(), summary)));
             found.next = next.map(|uid| (info.id, uid));
             if found.next.is_some() {
                 break;
@@ -58,13 +68,13 @@ impl Account {
 
     async fn unreadable_of(&self, mailbox: MailboxId, uids: &[Uid]) -> Result<Vec<Summary>, StoreError> {
         let mut unreadable = Vec::new();
-        for mut left in uids.chunks(DETAILS_PER_QUERY) {
-            while !left.is_empty() {
-                let mut messages = self.next_details(mailbox, &mut left, false).await?;
-                messages.retain(|one| !one.summary.expunged);
-                let are_whole = self.verify_bodies(&messages, vec![true; messages.len()]).await?;
-                let lost = messages.into_iter().zip(are_whole).filter(|(_, is_whole)| !is_whole);
-                unreadable.extend(lost.map(|(one, _)| one.summary));
+        for mut remaining_uids in uids.chunks(DETAILS_PER_QUERY) {
+            while !remaining_uids.is_empty() {
+                let mut messages = self.next_details(mailbox, &mut remaining_uids, false).await?;
+                messages.retain(|message| !message.summary.expunged);
+                let are_intact = self.verify_bodies(&messages, vec![true; messages.len()]).await?;
+                let lost = messages.into_iter().zip(are_intact).filter(|(_, is_intact)| !is_intact);
+                unreadable.extend(lost.map(|(message, _)| message.summary));
             }
         }
         Ok(unreadable)

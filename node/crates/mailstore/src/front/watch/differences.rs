@@ -12,7 +12,7 @@ use crate::state::TOP;
 /// Returns all changes. Names come first, so that a client learns of a mailbox before its messages.
 pub(super) fn between(old: &MailboxesSnapshot, new: &MailboxesSnapshot) -> Vec<Change> {
     let mut changes = name_changes(old, new);
-    let [before, after] = [old, new].map(|seen| seen.list.subscriptions.iter().collect::<BTreeSet<_>>());
+    let [before, after] = [old, new].map(|snapshot| snapshot.list.subscriptions.iter().collect::<BTreeSet<_>>());
     let subscriptions = before.symmetric_difference(&after);
     changes.extend(subscriptions.filter_map(|name| MailboxName::new(name).ok().map(Change::Subscription)));
     for info in &new.list.mailboxes {
@@ -40,10 +40,14 @@ fn name_changes(old: &MailboxesSnapshot, new: &MailboxesSnapshot) -> Vec<Change>
         old.mailbox(info.id)
             .is_none_or(|before| before.no_select != info.no_select)
     };
-    let mut others: BTreeSet<_> = new.list.mailboxes.iter().filter(is_new).filter_map(name_of).collect();
-    let parents: Vec<_> = deleted.iter().chain(&others).filter_map(MailboxName::parent).collect();
-    others.extend(parents);
-    others.retain(|name| !deleted.contains(name));
+    let mut new_and_parent_names: BTreeSet<_> = new.list.mailboxes.iter().filter(is_new).filter_map(name_of).collect();
+    let parents: Vec<_> = deleted
+        .iter()
+        .chain(&new_and_parent_names)
+        .filter_map(MailboxName::parent)
+        .collect();
+    new_and_parent_names.extend(parents);
+    new_and_parent_names.retain(|name| !deleted.contains(name));
     let renamed = new.list.mailboxes.iter().filter_map(|info| {
         let before = old.mailbox(info.id).filter(|before| before.name != info.name)?;
         let (from, to) = (name_of(before)?, name_of(info)?);
@@ -57,14 +61,14 @@ fn name_changes(old: &MailboxesSnapshot, new: &MailboxesSnapshot) -> Vec<Change>
     let deleted = deleted.into_iter().rev().map(Change::Name);
     deleted
         .chain(renamed)
-        .chain(others.into_iter().map(Change::Name))
+        .chain(new_and_parent_names.into_iter().map(Change::Name))
         .collect()
 }
 
-pub(super) fn message_change(before: Option<&MailboxInfo>, now: &MailboxInfo) -> Option<Change> {
-    let has_changed = before.is_none_or(|before| before.highest_modseq != now.highest_modseq);
-    (has_changed && !now.no_select).then(|| Change::Messages {
-        mailbox: now.id,
+pub(super) fn message_change(before: Option<&MailboxInfo>, current: &MailboxInfo) -> Option<Change> {
+    let has_changed = before.is_none_or(|before| before.highest_modseq != current.highest_modseq);
+    (has_changed && !current.no_select).then(|| Change::Messages {
+        mailbox: current.id,
         before: before.cloned(),
     })
 }
@@ -81,13 +85,17 @@ pub(super) fn changed_entries(
 }
 
 /// Returns `None` if `names` is empty, or if the mailbox no longer exists.
-pub(super) fn entries_change(seen: &MailboxesSnapshot, id: MailboxId, names: BTreeSet<EntryName>) -> Option<Change> {
+pub(super) fn entries_change(
+    snapshot: &MailboxesSnapshot,
+    id: MailboxId,
+    names: BTreeSet<EntryName>,
+) -> Option<Change> {
     if names.is_empty() {
         return None;
     }
     let mailbox = match id {
         TOP => None,
-        _ => Some(name_of(seen.mailbox(id)?)?),
+        _ => Some(name_of(snapshot.mailbox(id)?)?),
     };
     let names = names.into_iter().collect();
     Some(Change::Entries { mailbox, names })
@@ -97,11 +105,11 @@ fn name_of(info: &MailboxInfo) -> Option<MailboxName> {
     MailboxName::new(&info.name).ok()
 }
 
-fn parent_id(seen: &MailboxesSnapshot, name: &MailboxName) -> Option<MailboxId> {
-    Some(seen.list.named(name.parent()?.as_str())?.id)
+fn parent_id(snapshot: &MailboxesSnapshot, name: &MailboxName) -> Option<MailboxId> {
+    Some(snapshot.list.by_name(name.parent()?.as_str())?.id)
 }
 
-fn uses(seen: &MailboxesSnapshot, id: MailboxId) -> Vec<SpecialUse> {
-    let info = seen.mailbox(id).into_iter();
-    info.flat_map(|info| seen.list.uses_of(info)).collect()
+fn uses(snapshot: &MailboxesSnapshot, id: MailboxId) -> Vec<SpecialUse> {
+    let info = snapshot.mailbox(id).into_iter();
+    info.flat_map(|info| snapshot.list.uses_of(info)).collect()
 }

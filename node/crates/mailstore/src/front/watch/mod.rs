@@ -20,7 +20,7 @@ use tokio::time::timeout;
 use self::tracker::{MailboxesSnapshot, Tracker};
 use super::{Account, AccountFeed, FeedNotification, Freshness, StoreError};
 use crate::event::AccountEvent;
-use crate::limits::READ_WITHIN;
+use crate::limits::READ_TIMEOUT;
 use crate::query::{MailboxInfo, MailboxList};
 
 /// A difference between two snapshots.
@@ -64,17 +64,17 @@ pub(super) struct Trackers(Mutex<[Weak<SharedTracker>; 2]>);
 
 impl Trackers {
     fn get(&self, with_metadata: bool) -> Arc<SharedTracker> {
-        let mut both = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = &mut both[usize::from(with_metadata)];
-        let tracker = known.upgrade().unwrap_or_default();
-        *known = Arc::downgrade(&tracker);
+        let mut slots = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let slot = &mut slots[usize::from(with_metadata)];
+        let tracker = slot.upgrade().unwrap_or_default();
+        *slot = Arc::downgrade(&tracker);
         tracker
     }
 }
 
 /// Locks a tracker. The timeout prevents many sessions from waiting in sequence for a group that is down.
 async fn lock(tracker: &SharedTracker) -> Result<MutexGuard<'_, Option<Tracker>>, StoreError> {
-    let locked = timeout(READ_WITHIN, tracker.lock()).await;
+    let locked = timeout(READ_TIMEOUT, tracker.lock()).await;
     locked.map_err(|_| StoreError::Unavailable("timeout while another session reads the mailboxes".to_owned()))
 }
 
@@ -85,7 +85,7 @@ pub struct AccountWatch {
     tracker: Arc<SharedTracker>,
     snapshot: Arc<MailboxesSnapshot>,
     /// Every change of the account up to this modseq is in `snapshot`.
-    through: ModSeq,
+    synced_modseq: ModSeq,
     /// The latest event after `synced_modseq`.
     latest_event: Option<AccountEvent>,
     may_lack_events: bool,
@@ -98,20 +98,20 @@ impl Account {
     /// # Errors
     /// See [`StoreError`].
     pub async fn watch(&self, with_metadata: bool) -> Result<AccountWatch, StoreError> {
-        let (feed, shared) = (self.follow(), self.trackers().get(with_metadata));
-        let wanted = self.quota(Freshness::Latest).await?.modseq;
+        let (feed, shared) = (self.subscribe_changes(), self.trackers().get(with_metadata));
+        let min_modseq = self.quota(Freshness::Latest).await?.modseq;
         let mut slot = lock(&shared).await?;
         let tracker = match &mut *slot {
             Some(tracker) => tracker,
             empty => empty.insert(Tracker::new(self, with_metadata).await?),
         };
-        tracker.update(wanted, None).await?;
+        tracker.update(min_modseq, None).await?;
         Ok(AccountWatch {
             account: self.clone(),
             feed,
             tracker: shared.clone(),
             snapshot: tracker.snapshot.clone(),
-            through: tracker.through,
+            synced_modseq: tracker.synced_modseq,
             latest_event: None,
             may_lack_events: false,
         })
@@ -134,14 +134,14 @@ impl AccountWatch {
     /// Returns the account's last modseq, if the watch has no pending events.
     pub fn idle_modseq(&mut self) -> Option<ModSeq> {
         self.drain_feed();
-        (!self.has_pending_events()).then_some(self.through)
+        (!self.has_pending_events()).then_some(self.synced_modseq)
     }
 
     /// Waits until `poll_changes` may find a change. Cancel safe.
     pub async fn wait_for_event(&mut self) {
         while !self.has_pending_events() {
             match self.feed.next().await {
-                Some(news) => self.record_notification(news),
+                Some(notification) => self.record_notification(notification),
                 // The node is shutting down; the session is notified separately.
                 None => std::future::pending().await,
             }
@@ -161,7 +161,7 @@ impl AccountWatch {
     fn record_notification(&mut self, notification: FeedNotification) {
         match notification {
             FeedNotification::Lagged => self.may_lack_events = true,
-            FeedNotification::Changed(event) if event.modseq <= self.through => {}
+            FeedNotification::Changed(event) if event.modseq <= self.synced_modseq => {}
             FeedNotification::Changed(event) => self.latest_event = Some(event),
         }
     }
@@ -172,19 +172,19 @@ impl AccountWatch {
     /// See [`StoreError`]; the next call finds the same changes.
     pub async fn poll_changes(&mut self, freshness: Freshness) -> Result<Vec<Change>, StoreError> {
         self.drain_feed();
-        let wanted = match self.may_lack_events || freshness == Freshness::Latest {
+        let min_modseq = match self.may_lack_events || freshness == Freshness::Latest {
             true => self.account.quota(freshness).await?.modseq,
-            false => self.through,
+            false => self.synced_modseq,
         };
-        if wanted <= self.through && self.latest_event.is_none() {
+        if min_modseq <= self.synced_modseq && self.latest_event.is_none() {
             self.may_lack_events = false;
             return Ok(Vec::new());
         }
         let mut slot = lock(&self.tracker).await?;
         let tracker = slot.as_mut().expect("a watch is created with a tracker");
-        tracker.update(wanted, self.latest_event.as_ref()).await?;
+        tracker.update(min_modseq, self.latest_event.as_ref()).await?;
         let changes = tracker.changes_since(&self.snapshot);
-        (self.snapshot, self.through) = (tracker.snapshot.clone(), tracker.through);
+        (self.snapshot, self.synced_modseq) = (tracker.snapshot.clone(), tracker.synced_modseq);
         (self.latest_event, self.may_lack_events) = (None, false);
         Ok(changes)
     }

@@ -41,8 +41,8 @@ pub(super) struct MailboxesSnapshot {
 
 /// What has to be read again.
 #[derive(Default)]
-struct Pending {
-    everything: bool,
+struct PendingReads {
+    needs_full_read: bool,
     /// The mailboxes to read again, each with the modseq of the last event that named it.
     mailboxes: BTreeMap<MailboxId, ModSeq>,
     entries: BTreeSet<MailboxId>,
@@ -53,8 +53,8 @@ pub(super) struct Tracker {
     account: Account,
     feed: AccountFeed,
     pub(super) snapshot: Arc<MailboxesSnapshot>,
-    pub(super) through: ModSeq,
-    pending: Pending,
+    pub(super) synced_modseq: ModSeq,
+    pending: PendingReads,
     /// How `snapshot` differs from the earlier versions that watches have asked about. There is at most one such version for each
     /// watch.
     changes: BTreeMap<u64, Vec<Change>>,
@@ -68,11 +68,11 @@ impl MailboxesSnapshot {
             false => None,
         };
         let list = account.list(Freshness::Seen).await?;
-        let places = list.mailboxes.iter().map(|info| info.id).zip(0..).collect();
+        let mailbox_indexes = list.mailboxes.iter().map(|info| info.id).zip(0..).collect();
         Ok(Self {
             version: 0,
             list,
-            indexes: places,
+            indexes: mailbox_indexes,
             entries,
         })
     }
@@ -96,14 +96,14 @@ async fn read_entries(account: &Account, mailbox: Option<MailboxId>) -> Result<E
 
 impl Tracker {
     pub(super) async fn new(account: &Account, with_metadata: bool) -> Result<Self, StoreError> {
-        let feed = account.follow();
+        let feed = account.subscribe_changes();
         let through = account.quota(Freshness::Latest).await?.modseq;
         Ok(Self {
             account: account.clone(),
             feed,
             snapshot: Arc::new(MailboxesSnapshot::read(account, with_metadata).await?),
-            through,
-            pending: Pending::default(),
+            synced_modseq: through,
+            pending: PendingReads::default(),
             changes: BTreeMap::new(),
         })
     }
@@ -122,7 +122,7 @@ impl Tracker {
     /// Reads the changes up to at least `min_modseq`. `watch_event` is an event that a watch's feed received first.
     pub(super) async fn update(
         &mut self,
-        wanted: ModSeq,
+        min_modseq: ModSeq,
         watch_event: Option<&AccountEvent>,
     ) -> Result<(), StoreError> {
         // Missed events show as a gap in the modseqs, or through `min_modseq`.
@@ -132,8 +132,8 @@ impl Tracker {
             }
         }
         watch_event.into_iter().for_each(|event| self.record_event(event));
-        self.pending.everything |= wanted > self.through;
-        self.through = self.through.max(wanted);
+        self.pending.needs_full_read |= min_modseq > self.synced_modseq;
+        self.synced_modseq = self.synced_modseq.max(min_modseq);
         let version = self.snapshot.version;
         let changes = match self.read_named_mailboxes().await? {
             Some(mailboxes) if mailboxes.is_empty() && self.pending.entries.is_empty() => return Ok(()),
@@ -145,19 +145,19 @@ impl Tracker {
             }
         };
         Arc::make_mut(&mut self.snapshot).version = version + 1;
-        (self.changes, self.pending) = (changes, Pending::default());
+        (self.changes, self.pending) = (changes, PendingReads::default());
         Ok(())
     }
 
     fn record_event(&mut self, event: &AccountEvent) {
-        if event.modseq <= self.through {
+        if event.modseq <= self.synced_modseq {
             return;
         }
         // An event that names neither mailboxes nor metadata is about subscriptions. An event that names both is about special
         // uses.
         let names_one_kind = event.mailboxes.is_empty() != event.metadata.is_none();
-        self.pending.everything |= !names_one_kind || event.modseq.0 != self.through.0 + 1;
-        self.through = event.modseq;
+        self.pending.needs_full_read |= !names_one_kind || event.modseq.0 != self.synced_modseq.0 + 1;
+        self.synced_modseq = event.modseq;
         let named = event.mailboxes.iter().map(|id| (*id, event.modseq));
         self.pending.mailboxes.extend(named);
         let entries = event.metadata.filter(|_| self.snapshot.entries.is_some());
@@ -166,22 +166,22 @@ impl Tracker {
 
     /// Reads the mailboxes that events have named, each with its index. `None` if more than their messages changed.
     async fn read_named_mailboxes(&self) -> Result<Option<Vec<(usize, MailboxInfo)>>, StoreError> {
-        if self.pending.everything {
+        if self.pending.needs_full_read {
             return Ok(None);
         }
         let mut found = Vec::new();
-        for (id, named_at) in &self.pending.mailboxes {
-            let (Some(place), Some(old)) = (self.snapshot.indexes.get(id), self.snapshot.mailbox(*id)) else {
+        for (id, event_modseq) in &self.pending.mailboxes {
+            let (Some(index), Some(old)) = (self.snapshot.indexes.get(id), self.snapshot.mailbox(*id)) else {
                 return Ok(None);
             };
             let new = match self.account.mailbox(*id, Freshness::Seen).await {
                 Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => return Ok(None),
                 read => read?.info,
             };
-            if new.highest_modseq < *named_at || (&new.name, new.no_select) != (&old.name, old.no_select) {
+            if new.highest_modseq < *event_modseq || (&new.name, new.no_select) != (&old.name, old.no_select) {
                 return Ok(None);
             }
-            found.push((*place, new));
+            found.push((*index, new));
         }
         Ok(Some(found))
     }
@@ -191,18 +191,18 @@ impl Tracker {
         for id in &self.pending.entries {
             new_entries.append(&mut read_entries(&self.account, Some(*id)).await?);
         }
-        let (seen, mut changes) = (Arc::make_mut(&mut self.snapshot), Vec::new());
-        for (place, new) in mailboxes {
-            let old = &mut seen.list.mailboxes[place];
+        let (snapshot, mut changes) = (Arc::make_mut(&mut self.snapshot), Vec::new());
+        for (index, new) in mailboxes {
+            let old = &mut snapshot.list.mailboxes[index];
             changes.extend(differences::message_change(Some(old), &new));
             *old = new;
         }
         for id in &self.pending.entries {
-            let Some(entries) = &mut seen.entries else { break };
+            let Some(entries) = &mut snapshot.entries else { break };
             let (old, new) = (entries.remove(id), new_entries.remove(id));
             let names = differences::changed_entries(old.as_ref(), new.as_ref());
             entries.extend(new.map(|new| (*id, new)));
-            changes.extend(differences::entries_change(seen, *id, names));
+            changes.extend(differences::entries_change(snapshot, *id, names));
         }
         Ok(changes)
     }

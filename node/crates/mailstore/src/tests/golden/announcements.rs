@@ -1,6 +1,6 @@
 //! A script of level 6: administrators add and withdraw announcements.
 
-use cluster_directory::limits::{ANNOUNCEMENT_BYTES_MAX, ANNOUNCEMENTS_KEPT};
+use cluster_directory::limits::{ANNOUNCEMENT_BYTES_MAX, ANNOUNCEMENTS_MAX};
 use cluster_directory::testing::bootstrap_command;
 use cluster_directory::{AddAnnouncement, WithdrawAnnouncement};
 
@@ -15,18 +15,18 @@ fn announcements(log: &mut Recorder) {
         text: "x".repeat(bytes),
     };
     let withdraw = |number| WithdrawAnnouncement { number };
-    log.unchanged(add(1));
-    log.changed(bootstrap_command());
-    log.unchanged(add(ANNOUNCEMENT_BYTES_MAX + 1));
+    log.expect_unchanged(add(1));
+    log.expect_changed(bootstrap_command());
+    log.expect_unchanged(add(ANNOUNCEMENT_BYTES_MAX + 1));
     log.outcome(add(ANNOUNCEMENT_BYTES_MAX));
-    log.about("a number is never given twice");
-    log.changed(withdraw(1));
+    log.describe("a number is never given twice");
+    log.expect_changed(withdraw(1));
     log.outcome(add(1));
-    log.unchanged(withdraw(1));
-    log.about("the oldest one makes room");
-    for _ in 0..ANNOUNCEMENTS_KEPT {
+    log.expect_unchanged(withdraw(1));
+    log.describe("the oldest one makes room");
+    for _ in 0..ANNOUNCEMENTS_MAX {
         log.outcome(add(1));
     }
-    log.unchanged(withdraw(2));
-    log.changed(withdraw(3));
+    log.expect_unchanged(withdraw(2));
+    log.expect_changed(withdraw(3));
 }

@@ -57,26 +57,32 @@ const fn refused(machine: Machine, command: u32) -> Occurrence {
 
 /// Reports cases that no log contains, and cases that a log contains although they are listed as impossible.
 pub(super) fn findings<'l>(logs: impl Iterator<Item = &'l Log>) -> Vec<String> {
-    let found: BTreeSet<Occurrence> = logs.flat_map(occurrences).collect();
+    let covered: BTreeSet<Occurrence> = logs.flat_map(occurrences).collect();
     let excepted: BTreeSet<Occurrence> = EXCEPTIONS.iter().map(|(occurrence, _)| *occurrence).collect();
-    let wanted = wanted();
-    let missing = wanted.difference(&found).filter(|missing| !excepted.contains(missing));
-    let possible = excepted
+    let wanted = required_occurrences();
+    let missing = wanted
+        .difference(&covered)
+        .filter(|missing| !excepted.contains(missing));
+    let stale_exceptions = excepted
         .iter()
-        .filter(|excepted| found.contains(excepted) || !wanted.contains(excepted));
+        .filter(|excepted| covered.contains(excepted) || !wanted.contains(excepted));
     let missing = missing.map(|missing| format!("no log has {missing:?}"));
-    let possible = possible.map(|possible| format!("{possible:?} is no exception"));
-    missing.chain(possible).collect()
+    let stale_exceptions = stale_exceptions.map(|stale_exceptions| format!("{stale_exceptions:?} is no exception"));
+    missing.chain(stale_exceptions).collect()
 }
 
-fn wanted() -> BTreeSet<Occurrence> {
+fn required_occurrences() -> BTreeSet<Occurrence> {
     let mut wanted = BTreeSet::new();
     for (machine, commands, rejections) in [
-        (Machine::Mail, known::<AnyCommand>(), known::<Rejection>()),
+        (
+            Machine::Mail,
+            known_variants::<AnyCommand>(),
+            known_variants::<Rejection>(),
+        ),
         (
             Machine::Directory,
-            known::<DirectoryCommand>(),
-            known::<DirectoryRejection>(),
+            known_variants::<DirectoryCommand>(),
+            known_variants::<DirectoryRejection>(),
         ),
     ] {
         for command in commands {
@@ -95,15 +101,15 @@ fn wanted() -> BTreeSet<Occurrence> {
 }
 
 /// The numbers of the variants that this release can decode.
-fn known<T: for<'b> Decode<'b, ()>>() -> Vec<u32> {
+fn known_variants<T: for<'b> Decode<'b, ()>>() -> Vec<u32> {
     // Encodes an enum variant: an array of the variant number and an empty field list.
     let known = (0..=u8::MAX).filter(|number| is_known::<T>(&[0x82, 0x18, *number, 0x80]));
     known.map(u32::from).collect()
 }
 
 fn is_known<T: for<'b> Decode<'b, ()>>(bytes: &[u8]) -> bool {
-    let read: Result<T, _> = minicbor::decode(bytes);
-    read.err().is_none_or(|error| !error.is_unknown_variant())
+    let decoded: Result<T, _> = minicbor::decode(bytes);
+    decoded.err().is_none_or(|error| !error.is_unknown_variant())
 }
 
 fn occurrences(log: &Log) -> BTreeSet<Occurrence> {
@@ -116,7 +122,7 @@ fn occurrences(log: &Log) -> BTreeSet<Occurrence> {
             found.extend(kind.map(|kind| Occurrence::Limit { kind }));
         }
         // An undecodable payload is rejected regardless of its command number.
-        if let Some(command) = readable(machine, &entry.payload) {
+        if let Some(command) = decodable_command(machine, &entry.payload) {
             found.insert(match rejection {
                 None => Occurrence::Done { machine, command },
                 Some(_) => Occurrence::Refused { machine, command },
@@ -127,7 +133,7 @@ fn occurrences(log: &Log) -> BTreeSet<Occurrence> {
 }
 
 /// The command number of a payload, if this release can decode the payload.
-fn readable(machine: Machine, payload: &[u8]) -> Option<u32> {
+fn decodable_command(machine: Machine, payload: &[u8]) -> Option<u32> {
     let (_, payload) = payload.split_first()?;
     match machine {
         Machine::Mail => minicbor::decode::<AnyCommand>(payload).is_ok(),
@@ -155,7 +161,7 @@ fn rejection(machine: Machine, reply: &[u8]) -> Option<(u32, Option<u32>)> {
 }
 
 /// Reads the variant number of an enum, which is encoded as an array of that number and the fields.
-fn variant(from: &mut Decoder<'_>) -> Option<u32> {
-    from.array().ok()?;
-    from.u32().ok()
+fn variant(decoder: &mut Decoder<'_>) -> Option<u32> {
+    decoder.array().ok()?;
+    decoder.u32().ok()
 }

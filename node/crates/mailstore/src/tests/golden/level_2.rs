@@ -13,11 +13,11 @@ pub(super) const SCRIPTS: &[Script] = &[
 ];
 
 fn drains(log: &mut Recorder) {
-    log.changed(bootstrap_command());
-    log.about("the last drain says whether risk is accepted, and a cancelled drain accepts none");
+    log.expect_changed(bootstrap_command());
+    log.describe("the last drain says whether risk is accepted, and a cancelled drain accepts none");
     let shelf = bootstrap_command().shelves[0].id;
     for (drained, accept_risk) in [(true, true), (true, true), (true, false), (true, true), (false, true)] {
-        log.changed(DrainShelf {
+        log.expect_changed(DrainShelf {
             shelf,
             drained,
             accept_risk,

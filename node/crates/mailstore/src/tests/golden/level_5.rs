@@ -44,37 +44,37 @@ fn seal(version: u64, to: &[(u8, NodeKey)]) -> SetSecret {
 
 fn keys(log: &mut Recorder) {
     let (first, renewed, readmitted) = (key(10, 0), key(10, 2), key(20, 0));
-    log.changed(bootstrap_command());
-    log.about("a key gives way only to a later one, and only for a sender that knows it");
-    log.changed(set(1, None, first));
-    log.changed(set(1, None, first));
-    log.unchanged(set(1, None, renewed));
-    log.changed(set(1, Some(first), renewed));
-    log.unchanged(set(1, Some(renewed), first));
-    log.unchanged(set(1, Some(first), key(10, 3)));
-    log.changed(set(1, Some(renewed), readmitted));
+    log.expect_changed(bootstrap_command());
+    log.describe("a key gives way only to a later one, and only for a sender that knows it");
+    log.expect_changed(set(1, None, first));
+    log.expect_changed(set(1, None, first));
+    log.expect_unchanged(set(1, None, renewed));
+    log.expect_changed(set(1, Some(first), renewed));
+    log.expect_unchanged(set(1, Some(renewed), first));
+    log.expect_unchanged(set(1, Some(first), key(10, 3)));
+    log.expect_changed(set(1, Some(renewed), readmitted));
     log.outcome(version_report(1, 5));
-    log.unchanged(set(4, None, first));
-    log.changed(add_node_command(4));
-    log.changed(set(4, None, first));
-    log.about("a secret is sealed only to present keys, one version after the other");
-    let both = [(1, readmitted), (4, first)];
-    log.unchanged(seal(1, &[]));
-    log.unchanged(seal(1, &[(4, first), (1, readmitted)]));
-    log.unchanged(seal(1, &[(1, renewed)]));
-    log.unchanged(seal(1, &[(2, first)]));
-    log.changed(seal(1, &both));
-    log.unchanged(seal(1, &both[..1]));
-    let mut long = seal(2, &both);
-    long.secret.envelopes[0].sealed = vec![0; ENVELOPE_BYTES_MAX + 1];
-    log.unchanged(long);
-    log.about("a refused node gets no secret and no key");
-    log.changed(RemoveNode {
+    log.expect_unchanged(set(4, None, first));
+    log.expect_changed(add_node_command(4));
+    log.expect_changed(set(4, None, first));
+    log.describe("a secret is sealed only to present keys, one version after the other");
+    let both_nodes = [(1, readmitted), (4, first)];
+    log.expect_unchanged(seal(1, &[]));
+    log.expect_unchanged(seal(1, &[(4, first), (1, readmitted)]));
+    log.expect_unchanged(seal(1, &[(1, renewed)]));
+    log.expect_unchanged(seal(1, &[(2, first)]));
+    log.expect_changed(seal(1, &both_nodes));
+    log.expect_unchanged(seal(1, &both_nodes[..1]));
+    let mut oversized_secret = seal(2, &both_nodes);
+    oversized_secret.secret.envelopes[0].sealed = vec![0; ENVELOPE_BYTES_MAX + 1];
+    log.expect_unchanged(oversized_secret);
+    log.describe("a refused node gets no secret and no key");
+    log.expect_changed(RemoveNode {
         node: add_node_command(4).node,
         give_up: true,
         is_refused: true,
     });
-    log.unchanged(seal(2, &both));
-    log.unchanged(set(4, Some(first), renewed));
-    log.changed(seal(2, &both[..1]));
+    log.expect_unchanged(seal(2, &both_nodes));
+    log.expect_unchanged(set(4, Some(first), renewed));
+    log.expect_changed(seal(2, &both_nodes[..1]));
 }

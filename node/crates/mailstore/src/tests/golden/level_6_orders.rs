@@ -15,18 +15,21 @@ use super::recorder::Recorder;
 pub(super) const SCRIPTS: &[Script] = &[("level-6/directory-orders", Directory, orders)];
 
 fn step(after: u64, step: OrderStep) -> AdvanceOrder {
-    AdvanceOrder { after, step }
+    AdvanceOrder {
+        expected_steps: after,
+        step,
+    }
 }
 
 fn begin(names: Vec<Domain>) -> OrderStep {
     OrderStep::Begin { names, key: vec![1; 3] }
 }
 
-fn both() -> Vec<Domain> {
+fn both_names() -> Vec<Domain> {
     vec![domain("a.org"), domain("b.org")]
 }
 
-fn registered() -> OrderStep {
+fn registered_step() -> OrderStep {
     OrderStep::Registered(AcmeAccount {
         authority: "https://ca.test/".to_owned(),
         url: "https://ca.test/account".to_owned(),
@@ -35,7 +38,7 @@ fn registered() -> OrderStep {
     })
 }
 
-fn placed() -> OrderStep {
+fn placed_step() -> OrderStep {
     let (token, name, answer) = ("token".to_owned(), domain("b.org"), || "answer".to_owned());
     OrderStep::Placed {
         url: "https://ca.test/order".to_owned(),
@@ -49,17 +52,17 @@ fn placed() -> OrderStep {
     }
 }
 
-fn issued(chain_bytes: usize) -> OrderStep {
+fn issued_step(chain_bytes: usize) -> OrderStep {
     OrderStep::Issued(Certificate {
         authority: "https://ca.test/".to_owned(),
         chain: "c".repeat(chain_bytes),
         key: vec![1; 3],
         renew_ms: 60,
-        end_ms: 90,
+        expiry_ms: 90,
     })
 }
 
-fn failed(is_account_gone: bool) -> OrderStep {
+fn failed_step(is_account_gone: bool) -> OrderStep {
     let failure = OrderFailure {
         count: 1,
         retry_ms: 70,
@@ -74,9 +77,12 @@ fn failed(is_account_gone: bool) -> OrderStep {
     }
 }
 
-fn hold(after: u64, node: u8) -> ConfirmChallenges {
+fn confirm_challenges(after: u64, node: u8) -> ConfirmChallenges {
     let node = NodeId([node; 16]);
-    ConfirmChallenges { after, node }
+    ConfirmChallenges {
+        expected_steps: after,
+        node,
+    }
 }
 
 fn secret(log: &mut Recorder) {
@@ -87,7 +93,7 @@ fn secret(log: &mut Recorder) {
         fingerprint: [7; 32],
         encryption,
     };
-    log.changed(SetNodeKey {
+    log.expect_changed(SetNodeKey {
         node,
         replaces: None,
         key,
@@ -97,7 +103,7 @@ fn secret(log: &mut Recorder) {
         key: encryption,
         sealed: vec![1; 3],
     };
-    log.changed(SetSecret {
+    log.expect_changed(SetSecret {
         name: SecretName::CertificateKeys,
         secret: SealedSecret {
             version: 1,
@@ -110,38 +116,38 @@ fn secret(log: &mut Recorder) {
 
 fn orders(log: &mut Recorder) {
     let too_many = vec![domain("a.org"); ORDER_NAMES_MAX + 1];
-    log.changed(bootstrap_command());
+    log.expect_changed(bootstrap_command());
     secret(log);
-    log.about("one order at a time, one step after the other");
-    log.unchanged(step(0, placed()));
-    log.unchanged(step(0, begin(too_many.clone())));
-    log.changed(step(0, begin(both())));
-    log.unchanged(step(1, begin(both())));
-    log.unchanged(step(1, issued(3)));
-    log.unchanged(step(1, OrderStep::Forget(domain("a.org"))));
-    log.unchanged(step(0, registered()));
-    log.changed(step(1, registered()));
-    log.unchanged(hold(2, 1));
+    log.describe("one order at a time, one step after the other");
+    log.expect_unchanged(step(0, placed_step()));
+    log.expect_unchanged(step(0, begin(too_many.clone())));
+    log.expect_changed(step(0, begin(both_names())));
+    log.expect_unchanged(step(1, begin(both_names())));
+    log.expect_unchanged(step(1, issued_step(3)));
+    log.expect_unchanged(step(1, OrderStep::Forget(domain("a.org"))));
+    log.expect_unchanged(step(0, registered_step()));
+    log.expect_changed(step(1, registered_step()));
+    log.expect_unchanged(confirm_challenges(2, 1));
     log.wait(1_000);
-    log.changed(step(2, placed()));
-    log.unchanged(step(3, placed()));
-    log.unchanged(step(3, registered()));
-    log.about("nodes hold the challenges of the present order");
-    log.unchanged(hold(2, 1));
-    log.unchanged(hold(3, 9));
-    log.changed(hold(3, 2));
-    log.changed(hold(3, 1));
-    log.unchanged(step(3, issued(ORDER_STEP_BYTES_MAX)));
-    log.changed(step(3, issued(3)));
-    log.unchanged(hold(4, 1));
-    log.about("a failure leaves the certificate, and an administrator ends the wait");
-    log.changed(RenewCertificates { names: both() });
-    log.changed(step(4, begin(both())));
-    log.changed(step(5, failed(false)));
-    log.unchanged(step(6, failed(false)));
-    log.unchanged(RenewCertificates { names: too_many });
-    log.changed(RenewCertificates { names: both() });
-    log.changed(step(6, begin(both())));
-    log.changed(step(7, failed(true)));
-    log.changed(step(8, OrderStep::Forget(domain("b.org"))));
+    log.expect_changed(step(2, placed_step()));
+    log.expect_unchanged(step(3, placed_step()));
+    log.expect_unchanged(step(3, registered_step()));
+    log.describe("nodes hold the challenges of the present order");
+    log.expect_unchanged(confirm_challenges(2, 1));
+    log.expect_unchanged(confirm_challenges(3, 9));
+    log.expect_changed(confirm_challenges(3, 2));
+    log.expect_changed(confirm_challenges(3, 1));
+    log.expect_unchanged(step(3, issued_step(ORDER_STEP_BYTES_MAX)));
+    log.expect_changed(step(3, issued_step(3)));
+    log.expect_unchanged(confirm_challenges(4, 1));
+    log.describe("a failure leaves the certificate, and an administrator ends the wait");
+    log.expect_changed(RenewCertificates { names: both_names() });
+    log.expect_changed(step(4, begin(both_names())));
+    log.expect_changed(step(5, failed_step(false)));
+    log.expect_unchanged(step(6, failed_step(false)));
+    log.expect_unchanged(RenewCertificates { names: too_many });
+    log.expect_changed(RenewCertificates { names: both_names() });
+    log.expect_changed(step(6, begin(both_names())));
+    log.expect_changed(step(7, failed_step(true)));
+    log.expect_changed(step(8, OrderStep::Forget(domain("b.org"))));
 }

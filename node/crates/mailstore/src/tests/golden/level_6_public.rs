@@ -23,7 +23,7 @@ fn set(node: u8, addresses: &[&str]) -> SetPublicEndpoints {
     }
 }
 
-fn pass(number: u64, holder: Option<u8>, may_overlap: bool) -> SetFloatingHolder {
+fn hand_over(number: u64, holder: Option<u8>, may_overlap: bool) -> SetFloatingHolder {
     let holder = holder.map(|node| NodeId([node; 16]));
     let next = FloatingTerm {
         number,
@@ -34,21 +34,21 @@ fn pass(number: u64, holder: Option<u8>, may_overlap: bool) -> SetFloatingHolder
 }
 
 fn public(log: &mut Recorder) {
-    log.changed(bootstrap_command());
-    log.about("a node enters its public addresses, and keeps them over a restart");
-    log.changed(set(1, &["192.0.2.1", "2001:db8::1"]));
-    log.changed(set(1, &["192.0.2.1", "2001:db8::1"]));
+    log.expect_changed(bootstrap_command());
+    log.describe("a node enters its public addresses, and keeps them over a restart");
+    log.expect_changed(set(1, &["192.0.2.1", "2001:db8::1"]));
+    log.expect_changed(set(1, &["192.0.2.1", "2001:db8::1"]));
     log.outcome(version_report(1, 6));
-    log.changed(set(1, &[]));
-    log.unchanged(set(9, &["192.0.2.9"]));
-    log.unchanged(set(2, &["192.0.2.2"; PUBLIC_ENTRIES_MAX]));
-    log.about("of two nodes that have read the same turn, one wins");
-    log.unchanged(pass(0, Some(1), false));
-    log.changed(pass(1, Some(1), false));
-    log.changed(pass(1, Some(1), false));
-    log.unchanged(pass(1, Some(2), false));
-    log.unchanged(pass(3, None, true));
-    log.changed(pass(2, None, true));
-    log.unchanged(pass(3, Some(9), true));
-    log.changed(pass(3, Some(2), true));
+    log.expect_changed(set(1, &[]));
+    log.expect_unchanged(set(9, &["192.0.2.9"]));
+    log.expect_unchanged(set(2, &["192.0.2.2"; PUBLIC_ENTRIES_MAX]));
+    log.describe("of two nodes that have read the same turn, one wins");
+    log.expect_unchanged(hand_over(0, Some(1), false));
+    log.expect_changed(hand_over(1, Some(1), false));
+    log.expect_changed(hand_over(1, Some(1), false));
+    log.expect_unchanged(hand_over(1, Some(2), false));
+    log.expect_unchanged(hand_over(3, None, true));
+    log.expect_changed(hand_over(2, None, true));
+    log.expect_unchanged(hand_over(3, Some(9), true));
+    log.expect_changed(hand_over(3, Some(2), true));
 }

@@ -13,7 +13,7 @@ use super::Script;
 use super::builders::inline;
 use super::log::Machine::{Directory, Mail};
 use super::recorder::Recorder;
-use crate::command::{Enqueue, EnqueueFor};
+use crate::command::{Enqueue, QueuedRecipient};
 use crate::limits::PATH_BYTES_MAX;
 use crate::record::RequestedDsn;
 use crate::testing::{ANN, DATE};
@@ -26,18 +26,18 @@ pub(super) const SCRIPTS: &[Script] = &[
 
 fn requested_dsns(log: &mut Recorder) {
     let enqueue = |bytes| {
-        let mut asked = RequestedDsn::default();
-        asked.message.returned = Some(Returned::Full);
-        asked.recipient.notify = Some(Notify::default());
-        asked.recipient.original = Some("x".repeat(bytes));
-        let to = EnqueueFor {
+        let mut requested_dsn = RequestedDsn::default();
+        requested_dsn.message.returned = Some(Returned::Full);
+        requested_dsn.recipient.notify = Some(Notify::default());
+        requested_dsn.recipient.original = Some("x".repeat(bytes));
+        let to = QueuedRecipient {
             account: ANN,
             group: GroupId(2),
             prefix: Vec::new(),
             key: DeliveryKey([1; 16]),
             recipient: "ann@a.org".to_owned(),
             enforces_quota: false,
-            requested_dsn: Some(asked),
+            requested_dsn: Some(requested_dsn),
             is_junk: false,
         };
         Enqueue {
@@ -50,8 +50,8 @@ fn requested_dsns(log: &mut Recorder) {
             received_ms: 1,
         }
     };
-    log.refused_with_blob(Rejection::Malformed, enqueue(PATH_BYTES_MAX + 1));
-    log.done_with_blob(enqueue(PATH_BYTES_MAX));
+    log.expect_rejected_with_blob(Rejection::Malformed, enqueue(PATH_BYTES_MAX + 1));
+    log.expect_ok_with_blob(enqueue(PATH_BYTES_MAX));
 }
 
 pub(super) fn account(log: &mut Recorder, name: &str) -> AccountId {
@@ -67,7 +67,7 @@ pub(super) fn account(log: &mut Recorder, name: &str) -> AccountId {
 }
 
 fn forwarding(log: &mut Recorder) {
-    let far = |text| Target::Remote(address(text));
+    let remote_target = |text| Target::Remote(address(text));
     let forward = |account, targets| SetForwarding {
         account,
         targets,
@@ -77,43 +77,50 @@ fn forwarding(log: &mut Recorder) {
         address: address("team@a.org"),
         targets,
     };
-    log.changed(bootstrap_command());
-    log.changed(AddDomain {
+    log.expect_changed(bootstrap_command());
+    log.expect_changed(AddDomain {
         domain: domain("a.org"),
     });
     let (ann, bob) = (account(log, "ann@a.org"), account(log, "bob@a.org"));
-    log.about("an alias names addresses elsewhere, a catch-all does not");
-    log.changed(team(vec![far("eve@far.org"), far("joe@far.org"), Target::Account(ann)]));
-    log.unchanged(team(vec![far("nobody@a.org")]));
-    log.changed(RemoveAlias {
+    log.describe("an alias names addresses elsewhere, a catch-all does not");
+    log.expect_changed(team(vec![
+        remote_target("eve@far.org"),
+        remote_target("joe@far.org"),
+        Target::Account(ann),
+    ]));
+    log.expect_unchanged(team(vec![remote_target("nobody@a.org")]));
+    log.expect_changed(RemoveAlias {
         address: address("team@a.org"),
         targets: address_targets(&["joe@far.org"]),
     });
-    log.unchanged(SetCatchAll {
+    log.expect_unchanged(SetCatchAll {
         domain: domain("a.org"),
-        target: Some(far("eve@far.org")),
+        target: Some(remote_target("eve@far.org")),
     });
-    log.about("forwarding makes no circle");
-    log.unchanged(forward(ann, address_targets(&["team@a.org"])));
-    log.unchanged(forward(ann, vec![far("x@far.org"); FORWARDING_TARGETS_MAX + 1]));
-    log.changed(forward(ann, vec![far("x@far.org"); FORWARDING_TARGETS_MAX]));
-    log.changed(forward(ann, Vec::new()));
-    log.changed(forward(
-        bob,
-        vec![far("bob@far.org"), Target::Address(address("team@a.org"))],
+    log.describe("forwarding makes no circle");
+    log.expect_unchanged(forward(ann, address_targets(&["team@a.org"])));
+    log.expect_unchanged(forward(
+        ann,
+        vec![remote_target("x@far.org"); FORWARDING_TARGETS_MAX + 1],
     ));
-    log.unchanged(team(address_targets(&["bob@a.org"])));
-    log.about("forwarding and allowance go with their account");
+    log.expect_changed(forward(ann, vec![remote_target("x@far.org"); FORWARDING_TARGETS_MAX]));
+    log.expect_changed(forward(ann, Vec::new()));
+    log.expect_changed(forward(
+        bob,
+        vec![remote_target("bob@far.org"), Target::Address(address("team@a.org"))],
+    ));
+    log.expect_unchanged(team(address_targets(&["bob@a.org"])));
+    log.describe("forwarding and allowance go with their account");
     let allowance = Some(Allowance {
         per_hour: 7,
         per_day: 70,
     });
-    log.changed(SetAllowance {
+    log.expect_changed(SetAllowance {
         account: bob,
         allowance,
     });
-    log.changed(RemoveAccount { account: bob });
-    log.unchanged(SetAllowance {
+    log.expect_changed(RemoveAccount { account: bob });
+    log.expect_unchanged(SetAllowance {
         account: bob,
         allowance,
     });

@@ -12,7 +12,9 @@ use crate::command::{
     ChangeOutbound, ClaimOutbound, CloseDeliveries, CloseScope, ClosedDelivery, EnqueueOutbound, OutboundChange,
     RecipientResult, ReleaseClaims, RenewClaims, SettleOutbound, Settlement, Sweep, Verdict,
 };
-use crate::limits::{CLAIM_MS, DELAY_TOLD_AFTER_MS, OUTBOUND_PREFIX_BYTES_MAX, OUTBOUND_ROWS_PER_COMMAND, QUEUED_MS};
+use crate::limits::{
+    CLAIM_LEASE_MS, DELAY_NOTIFICATION_AGE_MS, OUTBOUND_PREFIX_BYTES_MAX, OUTBOUND_ROWS_PER_COMMAND, QUEUE_LIFETIME_MS,
+};
 use crate::record::{DsnTarget, Originator, OutboundRowId, RemoteOutcome, SubQueue};
 use crate::testing::{ANN, DATE, N1, N2, mailbox, outgoing};
 use crate::{Allowance, DeliveryId, DeliveryKey, LimitKind, Rejection};
@@ -44,7 +46,7 @@ pub(super) fn enqueue(number: u8, recipients: &[&str]) -> EnqueueOutbound {
         recipients: mail.recipients.into_iter().zip(keys).collect(),
         allowance: None,
         stored_sender: None,
-        bounces: None,
+        bounce_for: None,
     }
 }
 
@@ -69,7 +71,7 @@ pub(super) fn settle(name: OutboundRowId, claim: u64, verdicts: &[Verdict]) -> S
         },
     };
     let settlement = Settlement {
-        name,
+        id: name,
         claim: LogIndex(claim),
         node: Some(N1),
         completed_dsns: vec![0],
@@ -94,9 +96,9 @@ fn attempts(log: &mut Recorder) {
     });
     mail.recipients[3].0.mailbox = Mailbox::new("a b".to_owned(), Host::Literal(IpAddr::from([192, 0, 2, 1]))).unwrap();
     mail.recipients[3].0.node = None;
-    log.done_with_blob(mail.clone());
-    log.about("the same message again");
-    log.done_with_blob(mail);
+    log.expect_ok_with_blob(mail.clone());
+    log.describe("the same message again");
+    log.expect_ok_with_blob(mail);
     let closed = ClosedDelivery {
         account: ANN,
         key: key(1, 0),
@@ -104,41 +106,41 @@ fn attempts(log: &mut Recorder) {
         scope: CloseScope::Outbound,
         acknowledged_ms: 1,
     };
-    log.done(CloseDeliveries {
+    log.expect_ok(CloseDeliveries {
         deliveries: vec![closed],
     });
-    let other = log.done(claim(N2, SubQueue::AnySender)).ids[0];
-    log.done(ReleaseClaims { node: N2 });
-    log.done(change(OutboundChange::Bounce, other));
-    let name = log.done(claim(N1, SubQueue::For(N1))).ids[0];
-    let lost = log.index;
+    let other = log.expect_ok(claim(N2, SubQueue::AnySender)).ids[0];
+    log.expect_ok(ReleaseClaims { node: N2 });
+    log.expect_ok(change(OutboundChange::Bounce, other));
+    let name = log.expect_ok(claim(N1, SubQueue::For(N1))).ids[0];
+    let lost_claim = log.index;
     log.wait(1);
-    let claims = vec![(name, LogIndex(lost)), (other, LogIndex(lost))];
-    log.done(RenewClaims { claims });
-    log.wait(CLAIM_MS);
-    log.done(claim(N2, SubQueue::ClaimedBy(N1)));
-    let new = log.index;
-    log.about("a late result, and then that of the holder");
-    log.done(settle(name, lost, &[SENT, Verdict::Failed]));
-    log.done(settle(name, new, &[]));
+    let claims = vec![(name, LogIndex(lost_claim)), (other, LogIndex(lost_claim))];
+    log.expect_ok(RenewClaims { claims });
+    log.wait(CLAIM_LEASE_MS);
+    log.expect_ok(claim(N2, SubQueue::ClaimedBy(N1)));
+    let new_claim = log.index;
+    log.describe("a late result, and then that of the holder");
+    log.expect_ok(settle(name, lost_claim, &[SENT, Verdict::Failed]));
+    log.expect_ok(settle(name, new_claim, &[]));
     let passed_on = Verdict::Sent { remote_sends_dsn: true };
-    for wait_ms in [7, 600_000, DELAY_TOLD_AFTER_MS, 0, 0, 0, QUEUED_MS] {
+    for wait_ms in [7, 600_000, DELAY_NOTIFICATION_AGE_MS, 0, 0, 0, QUEUE_LIFETIME_MS] {
         log.wait(wait_ms);
-        log.done(change(OutboundChange::Retry, name));
-        log.done(claim(N1, SubQueue::For(N1)));
-        log.done(settle(
+        log.expect_ok(change(OutboundChange::Retry, name));
+        log.expect_ok(claim(N1, SubQueue::For(N1)));
+        log.expect_ok(settle(
             name,
             log.index,
             &[passed_on, Verdict::Failed, Verdict::Deferred],
         ));
     }
-    log.done(claim(N1, SubQueue::AnySender));
-    log.done(settle(other, log.index, &[]));
-    log.done(change(OutboundChange::Remove, name));
+    log.expect_ok(claim(N1, SubQueue::AnySender));
+    log.expect_ok(settle(other, log.index, &[]));
+    log.expect_ok(change(OutboundChange::Remove, name));
 }
 
 fn allowances(log: &mut Recorder) {
-    let paid = |number, cost| {
+    let enqueue_with_cost = |number, cost| {
         let (mut mail, per_hour, per_day) = (enqueue(number, &["x@a.org"]), 2, 3);
         mail.envelope.originator = Originator::Host(IpAddr::from([10, 0, 0, 1]));
         mail.allowance = Some(Allowance {
@@ -154,40 +156,40 @@ fn allowances(log: &mut Recorder) {
         number: 0,
     };
     for (number, cost) in [(2, 2), (3, 1), (4, 30)] {
-        log.done_with_blob(paid(number, cost));
+        log.expect_ok_with_blob(enqueue_with_cost(number, cost));
     }
-    log.refused_with_blob(Rejection::OverQuota, paid(5, 1));
-    log.done(change(OutboundChange::Hold, name(2, log.now_ms)));
-    log.done(change(OutboundChange::Release, name(3, log.now_ms)));
-    let mut forwarded = paid(6, 1);
+    log.expect_rejected_with_blob(Rejection::OverQuota, enqueue_with_cost(5, 1));
+    log.expect_ok(change(OutboundChange::Hold, name(2, log.now_ms)));
+    log.expect_ok(change(OutboundChange::Release, name(3, log.now_ms)));
+    let mut forwarded = enqueue_with_cost(6, 1);
     forwarded.envelope.originator = Originator::Forwarding("team@test.example".to_owned());
     forwarded.envelope.dsn_target = DsnTarget::Unverified(mailbox("carl@c.org"));
-    log.done_with_blob(forwarded);
+    log.expect_ok_with_blob(forwarded);
     let mut notice = enqueue(7, &["x@a.org"]);
     notice.envelope.sender = ReversePath::Null;
     (notice.envelope.originator, notice.envelope.dsn_target) = (Originator::Cluster, DsnTarget::Nobody);
-    log.done_with_blob(notice);
-    log.wait(QUEUED_MS);
-    log.done(Sweep);
+    log.expect_ok_with_blob(notice);
+    log.wait(QUEUE_LIFETIME_MS);
+    log.expect_ok(Sweep);
 }
 
 fn bounds(log: &mut Recorder) {
     let too_many = OUTBOUND_ROWS_PER_COMMAND + 1;
-    log.refused_with_blob(Rejection::Malformed, enqueue(8, &[]));
+    log.expect_rejected_with_blob(Rejection::Malformed, enqueue(8, &[]));
     let mut signed = enqueue(8, &["x@a.org"]);
     signed.envelope.prefix = vec![b'x'; OUTBOUND_PREFIX_BYTES_MAX + 1];
-    log.refused_with_blob(Rejection::Limit(LimitKind::Size), signed);
-    let greedy = ClaimOutbound {
+    log.expect_rejected_with_blob(Rejection::Limit(LimitKind::Size), signed);
+    let oversized_claim = ClaimOutbound {
         recipients_max: too_many.try_into().unwrap(),
         ..claim(N1, SubQueue::For(N1))
     };
-    log.refused(Rejection::Malformed, greedy);
-    let name = log.done(claim(N1, SubQueue::For(N1))).ids[0];
+    log.expect_rejected(Rejection::Malformed, oversized_claim);
+    let name = log.expect_ok(claim(N1, SubQueue::For(N1))).ids[0];
     let claims = vec![(name, LogIndex(1)); too_many];
-    log.refused(Rejection::Malformed, RenewClaims { claims });
-    let mut wordy = settle(name, 1, &[SENT]);
-    wordy.settlements[0].results[0].outcome.text = "x".repeat(513);
-    log.refused(Rejection::Malformed, wordy);
+    log.expect_rejected(Rejection::Malformed, RenewClaims { claims });
+    let mut oversized_settlement = settle(name, 1, &[SENT]);
+    oversized_settlement.settlements[0].results[0].outcome.text = "x".repeat(513);
+    log.expect_rejected(Rejection::Malformed, oversized_settlement);
     let (change, names) = (OutboundChange::Hold, vec![name; too_many]);
-    log.refused(Rejection::Malformed, ChangeOutbound { change, ids: names });
+    log.expect_rejected(Rejection::Malformed, ChangeOutbound { change, ids: names });
 }

@@ -17,18 +17,18 @@ fn conditions(log: &mut Recorder) {
         store: store(mailbox, &[1, 2, 3], StoreMode::Add, SystemFlags::NONE, &[word]),
         since,
     };
-    log.done(ensure(ANN, None));
+    log.expect_ok(ensure(ANN, None));
     log.message(INBOX, "one");
     log.message(INBOX, "two");
-    let seen = log
-        .done(store(INBOX, &[2], StoreMode::Add, SystemFlags::SEEN, &[]))
+    let seen_modseq = log
+        .expect_ok(store(INBOX, &[2], StoreMode::Add, SystemFlags::SEEN, &[]))
         .modseq;
-    log.about("a message with a higher modseq stays, and one that is not there is passed over");
-    let modified = log.done(claim(INBOX, ModSeq(seen.0 - 1), "first"));
+    log.describe("a message with a higher modseq stays, and one that is not there is passed over");
+    let modified = log.expect_ok(claim(INBOX, ModSeq(seen_modseq.0 - 1), "first"));
     assert!(modified.iter().eq(uids(&[2])));
-    log.about("an equal modseq meets the condition");
-    assert!(log.done(claim(INBOX, seen, "second")).iter().eq(uids(&[1])));
-    log.about("a store that changes no message makes no keyword");
-    assert!(log.done(claim(INBOX, ModSeq(0), "third")).iter().eq(uids(&[1, 2])));
-    log.refused(Rejection::NoSuchMailbox, claim(MailboxId(99), seen, "fourth"));
+    log.describe("an equal modseq meets the condition");
+    assert!(log.expect_ok(claim(INBOX, seen_modseq, "second")).iter().eq(uids(&[1])));
+    log.describe("a store that changes no message makes no keyword");
+    assert!(log.expect_ok(claim(INBOX, ModSeq(0), "third")).iter().eq(uids(&[1, 2])));
+    log.expect_rejected(Rejection::NoSuchMailbox, claim(MailboxId(99), seen_modseq, "fourth"));
 }

@@ -1,6 +1,6 @@
 //! Scripts of level 8: a delivery goes to Junk, and the directory keeps the allow and deny lists.
 
-use cluster_directory::limits::{LIST_HITS_AT_ONCE_MAX, LIST_TEXT_BYTES_MAX};
+use cluster_directory::limits::{LIST_HITS_BATCH_MAX, LIST_TEXT_BYTES_MAX};
 use cluster_directory::testing::{bootstrap_command, domain};
 use cluster_directory::{
     AddDomain, BeginErasure, CountListHits, EndErasure, Rejection, RemoveAccount, RemoveListRule, RuleEffect, RuleName,
@@ -13,7 +13,7 @@ use super::builders::{INBOX, create, delete, deliver, ensure, inline, to};
 use super::level_7_forwarding::account;
 use super::log::Machine::{Directory, Mail};
 use super::recorder::Recorder;
-use crate::command::{AssignSpecialUse, DeliverTo, Enqueue, EnqueueFor, RecipientOutcome};
+use crate::command::{AssignSpecialUse, DeliverTo, Enqueue, QueuedRecipient, RecipientOutcome};
 use crate::testing::{ANN, DATE, name};
 use crate::{DeliveryId, DeliveryKey};
 
@@ -23,13 +23,13 @@ pub(super) const SCRIPTS: &[Script] = &[
 ];
 
 /// Delivers a message marked for Junk, and returns the mailbox in which it arrives.
-fn spam(log: &mut Recorder) -> MailboxId {
+fn deliver_spam(log: &mut Recorder) -> MailboxId {
     let to = DeliverTo {
         is_junk: true,
         ..to(ANN, Some(log.index))
     };
     match log
-        .done_with_blob(deliver(log.index, inline("spam"), vec![to]))
+        .expect_ok_with_blob(deliver(log.index, inline("spam"), vec![to]))
         .outcomes[0]
     {
         RecipientOutcome::Stored { mailbox, .. } => mailbox,
@@ -38,29 +38,29 @@ fn spam(log: &mut Recorder) -> MailboxId {
 }
 
 fn junk(log: &mut Recorder) {
-    log.done(ensure(ANN, None));
-    let first = spam(log);
+    log.expect_ok(ensure(ANN, None));
+    let first = deliver_spam(log);
     assert_ne!(first, INBOX);
-    log.about("a usual name serves");
-    log.done(delete("Junk"));
-    assert_eq!(log.done(create("Spam")), spam(log));
-    log.about("Junk is made when it is needed");
-    log.done(delete("Spam"));
-    let made = spam(log);
-    assert!(made > first);
-    log.about("also where only its name is left");
-    log.done(create("Junk/Old"));
-    log.done(delete("Junk"));
-    assert!(spam(log) > made);
-    log.about("a Junk that is Trash means INBOX");
-    log.done(AssignSpecialUse {
+    log.describe("a usual name serves");
+    log.expect_ok(delete("Junk"));
+    assert_eq!(log.expect_ok(create("Spam")), deliver_spam(log));
+    log.describe("Junk is made when it is needed");
+    log.expect_ok(delete("Spam"));
+    let created_mailbox = deliver_spam(log);
+    assert!(created_mailbox > first);
+    log.describe("also where only its name is left");
+    log.expect_ok(create("Junk/Old"));
+    log.expect_ok(delete("Junk"));
+    assert!(deliver_spam(log) > created_mailbox);
+    log.describe("a Junk that is Trash means INBOX");
+    log.expect_ok(AssignSpecialUse {
         account: ANN,
-        special: SpecialUse::Trash,
+        special_use: SpecialUse::Trash,
         mailbox: Some(name("Junk")),
     });
-    assert_eq!(spam(log), INBOX);
-    log.about("the queue remembers it");
-    let to = EnqueueFor {
+    assert_eq!(deliver_spam(log), INBOX);
+    log.describe("the queue remembers it");
+    let to = QueuedRecipient {
         account: ANN,
         group: GroupId(2),
         prefix: Vec::new(),
@@ -70,7 +70,7 @@ fn junk(log: &mut Recorder) {
         requested_dsn: None,
         is_junk: true,
     };
-    log.done_with_blob(Enqueue {
+    log.expect_ok_with_blob(Enqueue {
         source: inline("to wait"),
         date: DATE,
         delivery: DeliveryId([1; 16]),
@@ -94,45 +94,45 @@ fn lists(log: &mut Recorder) {
             author: "admin".to_owned(),
             expires_ms: Some(7),
         },
-        seen_changes,
+        expected_changes: seen_changes,
     };
     let count = |name: &RuleName, times| CountListHits {
         hits: vec![(name.clone(), 2); times],
     };
     let remove = |name: &RuleName| RemoveListRule { name: name.clone() };
-    log.changed(bootstrap_command());
-    log.changed(AddDomain {
+    log.expect_changed(bootstrap_command());
+    log.expect_changed(AddDomain {
         domain: domain("a.org"),
     });
     let ann = account(log, "ann@a.org");
-    let (of_site, of_ann) = (rule(None, "far.org"), rule(Some(ann), "far.org"));
-    log.about("a rule is set on the lists that its sender has read");
-    log.changed(set(&of_site, RuleEffect::Deny, 0));
+    let (site_rule, ann_rule) = (rule(None, "far.org"), rule(Some(ann), "far.org"));
+    log.describe("a rule is set on the lists that its sender has read");
+    log.expect_changed(set(&site_rule, RuleEffect::Deny, 0));
     assert_eq!(
-        log.unchanged(set(&of_ann, RuleEffect::Allow, 0)),
+        log.expect_unchanged(set(&ann_rule, RuleEffect::Allow, 0)),
         Rejection::ListsChanged
     );
-    log.changed(set(&of_ann, RuleEffect::Allow, 1));
-    log.unchanged(set(&rule(Some(AccountId(77)), "far.org"), RuleEffect::Deny, 2));
-    log.unchanged(set(
+    log.expect_changed(set(&ann_rule, RuleEffect::Allow, 1));
+    log.expect_unchanged(set(&rule(Some(AccountId(77)), "far.org"), RuleEffect::Deny, 2));
+    log.expect_unchanged(set(
         &rule(None, &"x".repeat(LIST_TEXT_BYTES_MAX + 1)),
         RuleEffect::Deny,
         2,
     ));
-    log.about("hits are no change, and stay as long as the effect");
-    log.changed(count(&of_site, LIST_HITS_AT_ONCE_MAX));
-    log.unchanged(count(&of_site, LIST_HITS_AT_ONCE_MAX + 1));
-    log.changed(set(&of_site, RuleEffect::Deny, 2));
-    log.changed(set(&of_site, RuleEffect::Junk, 3));
-    log.changed(remove(&of_site));
-    log.changed(count(&of_site, 1));
-    log.unchanged(remove(&of_site));
-    log.about("a list goes with the mail of its account");
-    log.changed(RemoveAccount { account: ann });
-    log.changed(BeginErasure {
+    log.describe("hits are no change, and stay as long as the effect");
+    log.expect_changed(count(&site_rule, LIST_HITS_BATCH_MAX));
+    log.expect_unchanged(count(&site_rule, LIST_HITS_BATCH_MAX + 1));
+    log.expect_changed(set(&site_rule, RuleEffect::Deny, 2));
+    log.expect_changed(set(&site_rule, RuleEffect::Junk, 3));
+    log.expect_changed(remove(&site_rule));
+    log.expect_changed(count(&site_rule, 1));
+    log.expect_unchanged(remove(&site_rule));
+    log.describe("a list goes with the mail of its account");
+    log.expect_changed(RemoveAccount { account: ann });
+    log.expect_changed(BeginErasure {
         account: ann,
         retention_ms: 0,
     });
-    log.changed(EndErasure { account: ann });
-    log.unchanged(remove(&of_ann));
+    log.expect_changed(EndErasure { account: ann });
+    log.expect_unchanged(remove(&ann_rule));
 }

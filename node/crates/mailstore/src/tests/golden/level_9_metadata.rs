@@ -36,63 +36,63 @@ fn set_uses(mailbox: &str, uses: &[SpecialUse]) -> SetMetadata {
 }
 
 fn metadata(log: &mut Recorder) {
-    log.refused(Rejection::NoSuchAccount, set("", 0..1, Some(1)));
-    log.done(ensure(ANN, None));
-    log.about("entries are set, replaced and removed, and the sums go with the last one");
-    log.done(set("", 0..2, Some(3)));
-    log.done(set("", 1..3, Some(0)));
-    log.done(set("", 0..4, None));
-    log.refused(Rejection::NoSuchMailbox, set("a", 0..1, Some(1)));
-    log.refused(Rejection::Malformed, set("", 0..1, Some(ENTRY_VALUE_BYTES_MAX + 1)));
-    log.refused_as(
+    log.expect_rejected(Rejection::NoSuchAccount, set("", 0..1, Some(1)));
+    log.expect_ok(ensure(ANN, None));
+    log.describe("entries are set, replaced and removed, and the sums go with the last one");
+    log.expect_ok(set("", 0..2, Some(3)));
+    log.expect_ok(set("", 1..3, Some(0)));
+    log.expect_ok(set("", 0..4, None));
+    log.expect_rejected(Rejection::NoSuchMailbox, set("a", 0..1, Some(1)));
+    log.expect_rejected(Rejection::Malformed, set("", 0..1, Some(ENTRY_VALUE_BYTES_MAX + 1)));
+    log.expect_rejected_encoded(
         Rejection::Malformed,
-        EncodedCommand::mail(set("", 0..1, None)).with(b"/private/0", b"/private/*"),
+        EncodedCommand::mail(set("", 0..1, None)).replace_bytes(b"/private/0", b"/private/*"),
     );
-    follow_their_mailbox(log);
+    entries_follow_their_mailbox(log);
     special_uses(log);
     bounds(log);
-    log.about("an erased account has none");
-    while !log.done(EraseAccount {
+    log.describe("an erased account has none");
+    while !log.expect_ok(EraseAccount {
         account: ANN,
         rows: 1_000,
     }) {}
 }
 
-fn follow_their_mailbox(log: &mut Recorder) {
-    log.done(create("a/b"));
+fn entries_follow_their_mailbox(log: &mut Recorder) {
+    log.expect_ok(create("a/b"));
     for mailbox in ["INBOX", "a", "a/b"] {
-        log.done(set(mailbox, 0..2, Some(1)));
+        log.expect_ok(set(mailbox, 0..2, Some(1)));
     }
-    log.about("a rename moves no entry, and one of INBOX copies them");
-    log.done(rename("a", "c"));
-    log.done(rename("INBOX", "old"));
-    log.about("they go with their mailbox, and with a name that only held others");
-    log.done(delete("c"));
-    log.done(set("c", 5..6, Some(1)));
-    log.done(delete("c/b"));
+    log.describe("a rename moves no entry, and one of INBOX copies them");
+    log.expect_ok(rename("a", "c"));
+    log.expect_ok(rename("INBOX", "old"));
+    log.describe("they go with their mailbox, and with a name that only held others");
+    log.expect_ok(delete("c"));
+    log.expect_ok(set("c", 5..6, Some(1)));
+    log.expect_ok(delete("c/b"));
 }
 
 fn special_uses(log: &mut Recorder) {
-    log.about("a mailbox has exactly the uses that were set");
-    log.done(set_uses("old", &[SpecialUse::Sent, SpecialUse::Drafts]));
-    log.done(set_uses("old", &[SpecialUse::Drafts]));
-    log.done(set_uses("old", &[]));
-    log.refused(Rejection::UseByName, set_uses("Sent", &[]));
-    log.refused(Rejection::UnfitForUse, set_uses("INBOX", &[SpecialUse::Trash]));
-    log.refused(Rejection::Malformed, set_uses("", &[]));
+    log.describe("a mailbox has exactly the uses that were set");
+    log.expect_ok(set_uses("old", &[SpecialUse::Sent, SpecialUse::Drafts]));
+    log.expect_ok(set_uses("old", &[SpecialUse::Drafts]));
+    log.expect_ok(set_uses("old", &[]));
+    log.expect_rejected(Rejection::UseByName, set_uses("Sent", &[]));
+    log.expect_rejected(Rejection::UnfitForUse, set_uses("INBOX", &[SpecialUse::Trash]));
+    log.expect_rejected(Rejection::Malformed, set_uses("", &[]));
 }
 
 fn bounds(log: &mut Recorder) {
-    log.done(set("", 0..ENTRIES_PER_MAILBOX, Some(0)));
-    log.refused(
+    log.expect_ok(set("", 0..ENTRIES_PER_MAILBOX, Some(0)));
+    log.expect_rejected(
         Rejection::TooManyEntries,
         set("", ENTRIES_PER_MAILBOX..ENTRIES_PER_MAILBOX + 1, Some(0)),
     );
-    log.refused(Rejection::TooManyEntries, set("old", 0..ENTRIES_PER_MAILBOX + 1, None));
-    log.about("a rename of INBOX copies as much as the account has room for");
+    log.expect_rejected(Rejection::TooManyEntries, set("old", 0..ENTRIES_PER_MAILBOX + 1, None));
+    log.describe("a rename of INBOX copies as much as the account has room for");
     for first in (0..35).step_by(7) {
-        log.done(set("INBOX", first..first + 7, Some(ENTRY_VALUE_BYTES_MAX)));
+        log.expect_ok(set("INBOX", first..first + 7, Some(ENTRY_VALUE_BYTES_MAX)));
     }
-    log.done(rename("INBOX", "older"));
-    log.refused(Rejection::MetadataFull, set("old", 0..1, Some(ENTRY_VALUE_BYTES_MAX)));
+    log.expect_ok(rename("INBOX", "older"));
+    log.expect_rejected(Rejection::MetadataFull, set("old", 0..1, Some(ENTRY_VALUE_BYTES_MAX)));
 }

@@ -14,8 +14,8 @@ use super::recorder::Recorder;
 pub(super) const SCRIPTS: &[Script] = &[("level-9/directory-passwords", Directory, passwords)];
 
 fn passwords(log: &mut Recorder) {
-    log.changed(bootstrap_command());
-    log.changed(AddDomain {
+    log.expect_changed(bootstrap_command());
+    log.expect_changed(AddDomain {
         domain: domain("a.org"),
     });
     let ann = AddAccount {
@@ -44,35 +44,35 @@ fn passwords(log: &mut Recorder) {
         credentials: vec![credential("first"), credential("keys")],
     };
     let remove = |id| RemoveAppPasswords { account, id };
-    log.about("only an active account");
-    log.unchanged(add(first, "phone"));
-    log.changed(ActivateAccount { account });
-    log.changed(add(first, "phone"));
+    log.describe("only an active account");
+    log.expect_unchanged(add(first, "phone"));
+    log.expect_changed(ActivateAccount { account });
+    log.expect_changed(add(first, "phone"));
     let id = log.last_index();
-    log.unchanged(add(first, "phone"));
-    log.unchanged(add(first, &"x".repeat(APP_PASSWORD_NAME_BYTES_MAX + 1)));
-    log.changed(add(first, &"x".repeat(APP_PASSWORD_NAME_BYTES_MAX)));
-    log.about("the same password in other schemes changes nothing else");
-    log.changed(renew(first));
+    log.expect_unchanged(add(first, "phone"));
+    log.expect_unchanged(add(first, &"x".repeat(APP_PASSWORD_NAME_BYTES_MAX + 1)));
+    log.expect_changed(add(first, &"x".repeat(APP_PASSWORD_NAME_BYTES_MAX)));
+    log.describe("the same password in other schemes changes nothing else");
+    log.expect_changed(renew(first));
     log.wait(1_000);
-    log.changed(RecordAppPasswordUse { account, id });
-    log.changed(remove(Some(id)));
-    log.unchanged(remove(Some(id)));
-    log.unchanged(RecordAppPasswordUse { account, id });
+    log.expect_changed(RecordAppPasswordUse { account, id });
+    log.expect_changed(remove(Some(id)));
+    log.expect_unchanged(remove(Some(id)));
+    log.expect_unchanged(RecordAppPasswordUse { account, id });
     for number in 1..APP_PASSWORDS_MAX {
-        log.changed(add(first, &number.to_string()));
+        log.expect_changed(add(first, &number.to_string()));
     }
-    log.unchanged(add(first, "one too many"));
-    log.about("a new password removes them, and the old one counts no more");
-    log.changed(change(first));
+    log.expect_unchanged(add(first, "one too many"));
+    log.describe("a new password removes them, and the old one counts no more");
+    log.expect_changed(change(first));
     let second = log.last_index();
-    log.unchanged(change(first));
-    log.unchanged(renew(first));
-    log.unchanged(add(first, "phone"));
-    log.changed(add(second, "phone"));
-    log.changed(remove(None));
-    log.changed(remove(None));
-    log.changed(add(second, "phone"));
+    log.expect_unchanged(change(first));
+    log.expect_unchanged(renew(first));
+    log.expect_unchanged(add(first, "phone"));
+    log.expect_changed(add(second, "phone"));
+    log.expect_changed(remove(None));
+    log.expect_changed(remove(None));
+    log.expect_changed(add(second, "phone"));
     let credentials = vec![credential("reset")];
-    log.changed(SetCredentials { account, credentials });
+    log.expect_changed(SetCredentials { account, credentials });
 }

@@ -41,11 +41,11 @@ fn all_limits() -> Vec<(&'static str, Limit)> {
         ("cluster-directory", cluster_directory::limits::table()),
         ("mailstore", crate::limits::table()),
     ];
-    let mut all = Vec::new();
+    let mut limits = Vec::new();
     for (owner, table) in tables {
-        all.extend(table.into_iter().map(|limit| (owner, limit)));
+        limits.extend(table.into_iter().map(|limit| (owner, limit)));
     }
-    all
+    limits
 }
 
 fn in_crate(path: &str) -> PathBuf {
@@ -57,14 +57,14 @@ fn read(path: &Path) -> String {
 }
 
 /// The identifiers in the code at `path`, without comments and unit tests.
-fn words(path: &Path, left_out: &[&str]) -> BTreeSet<String> {
+fn identifiers(path: &Path, excluded: &[&str]) -> BTreeSet<String> {
     if path.is_dir() {
         let paths = fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path());
         let paths = paths.filter(|path| path.is_dir() || path.extension().is_some_and(|kind| kind == "rs"));
-        let is_left_out = |path: &Path| path.ends_with("limits.rs") || left_out.iter().any(|name| path.ends_with(name));
+        let is_excluded = |path: &Path| path.ends_with("limits.rs") || excluded.iter().any(|name| path.ends_with(name));
         return paths
-            .filter(|path| !is_left_out(path))
-            .flat_map(|path| words(&path, &[]))
+            .filter(|path| !is_excluded(path))
+            .flat_map(|path| identifiers(&path, &[]))
             .collect();
     }
     let text = read(path);
@@ -75,18 +75,21 @@ fn words(path: &Path, left_out: &[&str]) -> BTreeSet<String> {
 }
 
 /// The limits that [`SOURCES`] name, as lines of a table.
-fn read_by_apply() -> BTreeSet<String> {
+fn limits_read_by_apply() -> BTreeSet<String> {
     let limits = all_limits();
     let mut lines = BTreeSet::new();
-    for (user, path, left_out) in SOURCES {
-        for word in words(&in_crate(&format!("../{user}/src/{path}")), left_out) {
+    for (crate_name, path, excluded) in SOURCES {
+        for word in identifiers(&in_crate(&format!("../{crate_name}/src/{path}")), excluded) {
             // A range has two rows, `NAME.start` and `NAME.end`.
-            let named = limits
-                .iter()
-                .filter(|(_, limit)| limit.name.split('.').next() == Some(&word));
+            let matching_limits = limits.iter().filter(|(_, limit)| limit.constant == word);
             // If two crates define a limit of the same name, code refers to the limit of its own crate.
-            let (own, others): (Vec<_>, Vec<_>) = named.partition(|(owner, _)| owner == user);
-            for (owner, Limit { name, value, .. }) in if own.is_empty() { others } else { own } {
+            let (same_crate, other_crates): (Vec<_>, Vec<_>) =
+                matching_limits.partition(|(owner, _)| owner == crate_name);
+            for (owner, Limit { name, value, .. }) in if same_crate.is_empty() {
+                other_crates
+            } else {
+                same_crate
+            } {
                 // The tables name the crate `cluster-directory` by its short name.
                 lines.insert(format!("{} {name} {value}", owner.trim_start_matches("cluster-")));
             }
@@ -102,11 +105,11 @@ fn apply_reads_the_limits_of_its_levels_and_no_others() {
         let table = read(&in_crate(&format!("golden/level-{level}/limits.txt")));
         golden.extend(table.lines().filter(|line| !line.starts_with('#')).map(str::to_owned));
     }
-    let found = read_by_apply();
+    let actual = limits_read_by_apply();
     assert!(
-        found == golden,
+        actual == golden,
         "a change to the limits of `apply` takes a new level\nonly in the tables: {:?}\nonly in this program: {:?}",
-        golden.difference(&found).collect::<Vec<_>>(),
-        found.difference(&golden).collect::<Vec<_>>(),
+        golden.difference(&actual).collect::<Vec<_>>(),
+        actual.difference(&golden).collect::<Vec<_>>(),
     );
 }

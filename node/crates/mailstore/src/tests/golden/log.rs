@@ -133,7 +133,7 @@ pub(super) fn path(name: &str) -> PathBuf {
 }
 
 /// A prefix of a file's BLAKE3 hash, as recorded in the list of logs.
-pub(super) fn sum(file: &[u8]) -> String {
+pub(super) fn checksum(file: &[u8]) -> String {
     blake3::hash(file).to_hex()[..16].to_owned()
 }
 

@@ -178,7 +178,7 @@ fn logs() -> impl Iterator<Item = (&'static str, Log)> {
     LOGS.iter().map(|(name, sum)| {
         let file = fs::read(log::path(name)).unwrap_or_else(|error| panic!("golden log {name}: {error}"));
         assert_eq!(
-            log::sum(&file),
+            log::checksum(&file),
             *sum,
             "golden log {name} is not the one that was recorded"
         );
@@ -215,16 +215,20 @@ fn no_table_of_an_account_is_missing_from_the_list() {
             }
         }
     }
-    let of_table = |prefix: u8| keys.iter().filter(move |key| key[0] == prefix);
-    let accounts: BTreeSet<_> = of_table(AccountTable::Account.prefix()).map(|key| &key[1..]).collect();
-    let names_accounts = |prefix: &u8| {
-        let ids: BTreeSet<_> = of_table(*prefix).map(|key| key.get(1..9).unwrap_or_default()).collect();
+    let keys_in_table = |prefix: u8| keys.iter().filter(move |key| key[0] == prefix);
+    let accounts: BTreeSet<_> = keys_in_table(AccountTable::Account.prefix())
+        .map(|key| &key[1..])
+        .collect();
+    let is_keyed_by_account = |prefix: &u8| {
+        let ids: BTreeSet<_> = keys_in_table(*prefix)
+            .map(|key| key.get(1..9).unwrap_or_default())
+            .collect();
         !ids.is_empty() && ids.is_subset(&accounts)
     };
     // The marker of an erased account outlives the account.
     let found = (0..u8::MAX)
         .filter(|prefix| *prefix != tables::ERASED)
-        .filter(names_accounts);
+        .filter(is_keyed_by_account);
     let listed = AccountTable::ALL.iter().map(|table| table.prefix());
     assert_eq!(Vec::from_iter(found), Vec::from_iter(listed));
 }
@@ -235,7 +239,7 @@ fn golden_commands_reencode_to_identical_bytes() {
     for (name, log) in logs() {
         let entries = log.steps.iter().flat_map(|step| &step.entries);
         for entry in entries.filter(|entry| !entry.command.ends_with(BY_HAND)) {
-            let written = match log.machine {
+            let reencoded = match log.machine {
                 Machine::Mail => {
                     codec::decode::<AnyCommand>("command", &entry.payload).map(|command| codec::encode(&command))
                 }
@@ -245,7 +249,7 @@ fn golden_commands_reencode_to_identical_bytes() {
             };
             let Entry { index, command, .. } = entry;
             assert_eq!(
-                written.as_ref(),
+                reencoded.as_ref(),
                 Ok(&entry.payload),
                 "{name}, log index {index}: {command}"
             );
@@ -263,7 +267,7 @@ fn every_command_and_every_rejection_is_in_a_log() {
 #[test]
 fn coverage_reports_cases_missing_from_the_logs() {
     // No other log has a mailbox that is moved below itself, or a name that becomes too long.
-    let others: Vec<Log> = logs()
+    let other_logs: Vec<Log> = logs()
         .filter(|(name, _)| !name.ends_with("/mail-mailboxes"))
         .map(|(_, log)| log)
         .collect();
@@ -271,12 +275,12 @@ fn coverage_reports_cases_missing_from_the_logs() {
         "no log has Rejection { machine: Mail, rejection: 6 }",
         "no log has Limit { kind: 7 }",
     ];
-    assert_eq!(coverage::findings(others.iter()), expected);
+    assert_eq!(coverage::findings(other_logs.iter()), expected);
 }
 
 #[test]
 fn every_script_has_its_log() {
-    let known: BTreeSet<&str> = LOGS.iter().map(|(name, _)| *name).collect();
+    let listed_names: BTreeSet<&str> = LOGS.iter().map(|(name, _)| *name).collect();
     let mut missing = Vec::new();
     for (name, machine, script) in level_0::SCRIPTS
         .iter()
@@ -302,7 +306,7 @@ fn every_script_has_its_log() {
         .chain(level_11::SCRIPTS)
     {
         if log::path(name).exists() {
-            missing.extend((!known.contains(name)).then(|| format!("{name}: not in the list of logs")));
+            missing.extend((!listed_names.contains(name)).then(|| format!("{name}: not in the list of logs")));
         } else if std::env::var_os("HOLDFAST_RECORD_GOLDEN").is_some() {
             record(name, *machine, *script);
         } else {
@@ -322,12 +326,12 @@ fn record(name: &str, machine: Machine, script: fn(&mut Recorder)) {
     );
     let (file, path) = (log.to_file(), log::path(name));
     fs::create_dir_all(path.parent().expect("a folder")).expect("a folder for the level");
-    let mut new = fs::File::create_new(path).expect("no log is written over");
-    new.write_all(&file).expect("written");
+    let mut output_file = fs::File::create_new(path).expect("no log is written over");
+    output_file.write_all(&file).expect("written");
     let entries: usize = log.steps.iter().map(|step| step.entries.len()).sum();
     println!(
         "    (\"{name}\", \"{}\"), // {entries} entries, {} bytes",
-        log::sum(&file),
+        log::checksum(&file),
         file.len()
     );
 }

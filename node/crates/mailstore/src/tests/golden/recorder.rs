@@ -45,14 +45,14 @@ impl EncodedCommand {
     }
 
     pub(super) fn mail(command: impl Into<AnyCommand>) -> Self {
-        Self::of(&command.into())
+        Self::from_command(&command.into())
     }
 
     pub(super) fn directory(command: impl Into<DirectoryCommand>) -> Self {
-        Self::of(&command.into())
+        Self::from_command(&command.into())
     }
 
-    fn of<C: Encode<()> + std::fmt::Debug>(command: &C) -> Self {
+    fn from_command<C: Encode<()> + std::fmt::Debug>(command: &C) -> Self {
         let text = format!("{command:?}");
         Self {
             name: text.split('(').next().unwrap_or_default().to_owned(),
@@ -72,12 +72,16 @@ impl EncodedCommand {
     }
 
     /// Replaces the single occurrence of `original` with `replacement`, to build values that the types do not allow.
-    pub(super) fn with(mut self, was: &[u8], is: &[u8]) -> Self {
-        let mut places = self.payload.windows(was.len()).enumerate();
-        let mut places = places.by_ref().filter(|(_, bytes)| *bytes == was).map(|(at, _)| at);
-        let at = places.next().expect("it stands there");
-        assert_eq!(places.next(), None, "it stands there once");
-        self.payload.splice(at..at + was.len(), is.iter().copied());
+    pub(super) fn replace_bytes(mut self, original: &[u8], replacement: &[u8]) -> Self {
+        let mut offsets = self.payload.windows(original.len()).enumerate();
+        let mut offsets = offsets
+            .by_ref()
+            .filter(|(_, bytes)| *bytes == original)
+            .map(|(offset, _)| offset);
+        let offset = offsets.next().expect("it stands there");
+        assert_eq!(offsets.next(), None, "it stands there once");
+        self.payload
+            .splice(offset..offset + original.len(), replacement.iter().copied());
         self.name += ", changed ";
         self.name += BY_HAND;
         self
@@ -104,12 +108,12 @@ impl Recorder {
 
     /// The most recent live blobs, newest first.
     pub(super) fn live_blobs(&self, count: usize) -> Vec<u64> {
-        self.replica.live().iter().rev().take(count).copied().collect()
+        self.replica.live_blob_set().iter().rev().take(count).copied().collect()
     }
 
     /// Describes the next entries.
-    pub(super) fn about(&mut self, what: &str) {
-        what.clone_into(&mut self.about);
+    pub(super) fn describe(&mut self, description: &str) {
+        description.clone_into(&mut self.about);
     }
 
     /// The log index of the last entry.
@@ -165,34 +169,34 @@ impl Recorder {
     }
 
     #[track_caller]
-    pub(super) fn done<C: GroupCommand>(&mut self, command: C) -> C::Reply {
+    pub(super) fn expect_ok<C: GroupCommand>(&mut self, command: C) -> C::Reply {
         self.answer(EncodedCommand::mail(command)).expect("it is done")
     }
 
     /// Like `expect_ok`, for a command with an inline body.
     #[track_caller]
-    pub(super) fn done_with_blob<C: GroupCommand>(&mut self, command: C) -> C::Reply {
+    pub(super) fn expect_ok_with_blob<C: GroupCommand>(&mut self, command: C) -> C::Reply {
         self.answer(EncodedCommand::mail(command).with_blob())
             .expect("it is done")
     }
 
     #[track_caller]
-    pub(super) fn refused(&mut self, why: Rejection, command: impl Into<AnyCommand>) {
-        self.refused_as(why, EncodedCommand::mail(command));
+    pub(super) fn expect_rejected(&mut self, expected_rejection: Rejection, command: impl Into<AnyCommand>) {
+        self.expect_rejected_encoded(expected_rejection, EncodedCommand::mail(command));
     }
 
     #[track_caller]
-    pub(super) fn refused_with_blob(&mut self, why: Rejection, command: impl Into<AnyCommand>) {
-        self.refused_as(why, EncodedCommand::mail(command).with_blob());
+    pub(super) fn expect_rejected_with_blob(&mut self, expected_rejection: Rejection, command: impl Into<AnyCommand>) {
+        self.expect_rejected_encoded(expected_rejection, EncodedCommand::mail(command).with_blob());
     }
 
     #[track_caller]
-    pub(super) fn refused_as(&mut self, why: Rejection, command: EncodedCommand) {
+    pub(super) fn expect_rejected_encoded(&mut self, expected_rejection: Rejection, command: EncodedCommand) {
         let reply = self.apply(command);
         assert_eq!(
             reply,
-            codec::encode(&Answer::<()>::Rejected(why)),
-            "it is refused: {why}"
+            codec::encode(&Answer::<()>::Rejected(expected_rejection)),
+            "it is refused: {expected_rejection}"
         );
     }
 }
@@ -205,12 +209,12 @@ impl Recorder {
     }
 
     #[track_caller]
-    pub(super) fn changed(&mut self, command: impl Into<DirectoryCommand>) {
+    pub(super) fn expect_changed(&mut self, command: impl Into<DirectoryCommand>) {
         assert_eq!(self.outcome(command), ChangeReply::Done);
     }
 
     #[track_caller]
-    pub(super) fn unchanged(&mut self, command: impl Into<DirectoryCommand>) -> DirectoryRejection {
+    pub(super) fn expect_unchanged(&mut self, command: impl Into<DirectoryCommand>) -> DirectoryRejection {
         match self.outcome(command) {
             ChangeReply::Rejected(rejection) => rejection,
             outcome => panic!("not refused: {outcome:?}"),

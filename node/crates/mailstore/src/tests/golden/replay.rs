@@ -16,12 +16,12 @@ const REPORTED_BYTES_MAX: usize = 400;
 /// Applies the log up to the first step that differs, and describes the difference. Empty if there is none.
 pub(super) fn replay(name: &str, log: &Log, level: Level) -> String {
     let mut replica = Replica::new(log.machine, level);
-    let (mut number, mut about) = (0, "");
+    let (mut number, mut description) = (0, "");
     for step in &log.steps {
         let first = number + 1;
         number += step.entries.len();
         if let Some(entry) = step.entries.iter().rev().find(|entry| !entry.about.is_empty()) {
-            about = &entry.about;
+            description = &entry.about;
         }
         let differences = match replica.apply(&step.entries) {
             Ok((effects, changes)) => differences(first, step, &effects, &changes),
@@ -34,7 +34,7 @@ pub(super) fn replay(name: &str, log: &Log, level: Level) -> String {
                 format!("entries {first} to {number}, applied together")
             };
             let (command, index) = (&step.entries[0].command, step.entries[0].index);
-            return format!("{name}, {entries} (log index {index}): {command}, where {about}\n{differences}");
+            return format!("{name}, {entries} (log index {index}): {command}, where {description}\n{differences}");
         }
     }
     if replica.digest() != log.digest {
@@ -45,39 +45,41 @@ pub(super) fn replay(name: &str, log: &Log, level: Level) -> String {
 
 fn differences(first: usize, step: &Step, effects: &[Effects], changes: &Changes) -> String {
     let mut report = String::new();
-    for (number, ((entry, was), is)) in (first..).zip(step.entries.iter().zip(&step.effects).zip(effects)) {
-        let of_entry = of_effects(was, is);
-        if !of_entry.is_empty() && step.entries.len() > 1 {
+    for (number, ((entry, golden), actual)) in (first..).zip(step.entries.iter().zip(&step.effects).zip(effects)) {
+        let entry_report = diff_effects(golden, actual);
+        if !entry_report.is_empty() && step.entries.len() > 1 {
             let Entry { command, index, .. } = entry;
             let _ = writeln!(report, "  entry {number} (log index {index}): {command}");
         }
-        report += &of_entry;
+        report += &entry_report;
     }
-    let was = &step.changes;
-    match (&was.rows, &changes.rows) {
-        (Rows::Few(was), Rows::Few(is)) => report += &of_rows(was, is),
-        (was, is) if was != is => line(&mut report, "rows, too many to keep", count(was), count(is)),
+    let golden = &step.changes;
+    match (&golden.rows, &changes.rows) {
+        (Rows::Few(golden), Rows::Few(actual)) => report += &diff_rows(golden, actual),
+        (golden, actual) if golden != actual => {
+            report_difference(&mut report, "rows, too many to keep", count(golden), count(actual))
+        }
         _ => {}
     }
-    if was.live != changes.live {
-        line(&mut report, "new live blobs", &was.live, &changes.live);
+    if golden.live != changes.live {
+        report_difference(&mut report, "new live blobs", &golden.live, &changes.live);
     }
-    if was.dead != changes.dead {
-        line(&mut report, "blobs that live no more", &was.dead, &changes.dead);
+    if golden.dead != changes.dead {
+        report_difference(&mut report, "blobs that live no more", &golden.dead, &changes.dead);
     }
     report
 }
 
-fn of_effects(was: &Effects, is: &Effects) -> String {
+fn diff_effects(golden: &Effects, actual: &Effects) -> String {
     let mut report = String::new();
-    if was.reply != is.reply {
-        bytes(&mut report, "reply", Some(&was.reply), Some(&is.reply));
+    if golden.reply != actual.reply {
+        report_bytes(&mut report, "reply", Some(&golden.reply), Some(&actual.reply));
     }
-    if was.events != is.events {
-        line(&mut report, "events", events(was), events(is));
+    if golden.events != actual.events {
+        report_difference(&mut report, "events", events(golden), events(actual));
     }
-    if was.freed != is.freed {
-        line(&mut report, "freed blobs", &was.freed, &is.freed);
+    if golden.freed != actual.freed {
+        report_difference(&mut report, "freed blobs", &golden.freed, &actual.freed);
     }
     report
 }
@@ -95,51 +97,53 @@ fn events(effects: &Effects) -> Text {
 }
 
 /// Describes the rows that are missing from one list or differ between the two.
-fn of_rows(was: &[Row], is: &[Row]) -> String {
-    let mut keys: Vec<_> = was.iter().chain(is).map(|row| &row.key).collect();
+fn diff_rows(golden: &[Row], actual: &[Row]) -> String {
+    let mut keys: Vec<_> = golden.iter().chain(actual).map(|row| &row.key).collect();
     keys.sort_unstable();
     keys.dedup();
     let find = |rows: &[Row], key: &Vec<u8>| rows.iter().find(|row| row.key == *key).cloned();
-    let pairs = keys.into_iter().map(|key| (key, find(was, key), find(is, key)));
-    let odd: Vec<_> = pairs.filter(|(_, was, is)| was != is).collect();
+    let pairs = keys.into_iter().map(|key| (key, find(golden, key), find(actual, key)));
+    let differing_rows: Vec<_> = pairs.filter(|(_, golden, actual)| golden != actual).collect();
     let mut report = String::new();
-    for (key, was, is) in odd.iter().take(REPORTED_ROWS_MAX) {
-        let what = format!("row {}", hex(key));
-        match (was, is) {
-            (Some(was), Some(is)) => bytes(&mut report, &what, was.value.as_deref(), is.value.as_deref()),
-            (Some(was), None) => {
-                bytes(&mut report, &what, was.value.as_deref(), None);
+    for (key, golden, actual) in differing_rows.iter().take(REPORTED_ROWS_MAX) {
+        let label = format!("row {}", hex(key));
+        match (golden, actual) {
+            (Some(golden), Some(actual)) => {
+                report_bytes(&mut report, &label, golden.value.as_deref(), actual.value.as_deref())
+            }
+            (Some(golden), None) => {
+                report_bytes(&mut report, &label, golden.value.as_deref(), None);
                 report += "    it is left as it was\n";
             }
-            (None, is) => {
-                let is = is.as_ref().and_then(|row| row.value.as_deref());
-                bytes(&mut report, &what, None, is);
+            (None, actual) => {
+                let actual = actual.as_ref().and_then(|row| row.value.as_deref());
+                report_bytes(&mut report, &label, None, actual);
                 report += "    it should be left as it was\n";
             }
         }
     }
-    if odd.len() > REPORTED_ROWS_MAX {
-        let _ = writeln!(report, "  and {} more rows", odd.len() - REPORTED_ROWS_MAX);
+    if differing_rows.len() > REPORTED_ROWS_MAX {
+        let _ = writeln!(report, "  and {} more rows", differing_rows.len() - REPORTED_ROWS_MAX);
     }
     report
 }
 
 /// Reports two differing values. For long values, shows only the part where they begin to differ.
-fn bytes(report: &mut String, what: &str, was: Option<&[u8]>, is: Option<&[u8]>) {
-    let pairs = was.unwrap_or_default().iter().zip(is.unwrap_or_default());
-    let same = pairs.take_while(|(was, is)| was == is).count();
+fn report_bytes(report: &mut String, label: &str, golden: Option<&[u8]>, actual: Option<&[u8]>) {
+    let pairs = golden.unwrap_or_default().iter().zip(actual.unwrap_or_default());
+    let common_prefix_len = pairs.take_while(|(golden, actual)| golden == actual).count();
     let part = |bytes: &[u8]| {
         if bytes.len() <= REPORTED_BYTES_MAX {
             return hex(bytes);
         }
-        let from = same.saturating_sub(REPORTED_BYTES_MAX / 2);
+        let from = common_prefix_len.saturating_sub(REPORTED_BYTES_MAX / 2);
         let to = bytes.len().min(from + REPORTED_BYTES_MAX);
         format!("{} (bytes {from} to {to} of {})", hex(&bytes[from..to]), bytes.len())
     };
     let text = |bytes: Option<&[u8]>| Text(bytes.map_or("nothing".to_owned(), part));
-    line(report, what, text(was), text(is));
-    if was.is_some() && is.is_some() {
-        let _ = writeln!(report, "    the first {same} bytes are the same");
+    report_difference(report, label, text(golden), text(actual));
+    if golden.is_some() && actual.is_some() {
+        let _ = writeln!(report, "    the first {common_prefix_len} bytes are the same");
     }
 }
 
@@ -152,8 +156,8 @@ impl Debug for Text {
     }
 }
 
-fn line(report: &mut String, what: &str, was: impl Debug, is: impl Debug) {
-    let _ = writeln!(report, "  {what}\n    golden: {was:?}\n    now:    {is:?}");
+fn report_difference(report: &mut String, label: &str, golden: impl Debug, actual: impl Debug) {
+    let _ = writeln!(report, "  {label}\n    golden: {golden:?}\n    now:    {actual:?}");
 }
 
 fn count(rows: &Rows) -> String {

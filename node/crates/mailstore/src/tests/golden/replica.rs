@@ -14,7 +14,7 @@ use crate::codec;
 use crate::machine::MailMachine;
 
 /// A step with up to this many changed rows is recorded in full.
-const ROWS_SHOWN: usize = 500;
+const RECORDED_ROWS_MAX: usize = 500;
 
 pub(super) struct Replica {
     machine: Box<dyn StateMachine>,
@@ -74,15 +74,15 @@ impl Replica {
         // A memory shelf copies all its data if it is written to while a view is open.
         drop(view);
         self.store.write_state(last, &changes.batch)?;
-        let freed = freed(&changes.batch);
+        let freed = freed_blobs(&changes.batch);
         for (entry, effects) in entries.iter().zip(&mut effects) {
-            let own = changes.events.iter().filter(|event| event.index.0 == entry.index);
-            effects.events.extend(own.map(|event| Event {
+            let entry_items = changes.events.iter().filter(|event| event.index.0 == entry.index);
+            effects.events.extend(entry_items.map(|event| Event {
                 topic: event.topic,
                 event: event.event.to_vec(),
             }));
-            let own = freed.iter().filter(|(by, _)| *by == entry.index);
-            effects.freed.extend(own.map(|(_, blob)| blob));
+            let entry_items = freed.iter().filter(|(by, _)| *by == entry.index);
+            effects.freed.extend(entry_items.map(|(_, blob)| blob));
         }
         Ok((effects, self.collect_changes()?))
     }
@@ -99,9 +99,9 @@ impl Replica {
         }
         let live = self.machine.live_blobs(&view, LogIndex(0), usize::MAX)?;
         let live: BTreeSet<u64> = live.into_iter().map(|blob| blob.0).collect();
-        let before = std::mem::replace(&mut self.live, live);
+        let previous_live = std::mem::replace(&mut self.live, live);
         Ok(Changes {
-            rows: if rows.len() <= ROWS_SHOWN {
+            rows: if rows.len() <= RECORDED_ROWS_MAX {
                 Rows::Few(rows)
             } else {
                 Rows::Many {
@@ -109,35 +109,35 @@ impl Replica {
                     digest: *blake3::hash(&codec::encode(&rows)).as_bytes(),
                 }
             },
-            live: self.live.difference(&before).copied().collect(),
-            dead: before.difference(&self.live).copied().collect(),
+            live: self.live.difference(&previous_live).copied().collect(),
+            dead: previous_live.difference(&self.live).copied().collect(),
         })
     }
 
     fn changed_rows(&self, view: &StateView) -> Result<Vec<Row>, ShelfError> {
         let mut changed = Vec::new();
-        let mut before = self.rows.iter().peekable();
-        let gone = |key: &Vec<u8>| Row {
+        let mut previous_rows = self.rows.iter().peekable();
+        let removed_row = |key: &Vec<u8>| Row {
             key: key.clone(),
             value: None,
         };
         view.scan(&KeyRange::all(), &mut |key, value| {
-            while let Some((old, _)) = before.next_if(|(old, _)| old.as_slice() < key) {
-                changed.push(gone(old));
+            while let Some((old, _)) = previous_rows.next_if(|(old, _)| old.as_slice() < key) {
+                changed.push(removed_row(old));
             }
-            let old = before.next_if(|(old, _)| old.as_slice() == key);
+            let old = previous_rows.next_if(|(old, _)| old.as_slice() == key);
             if old.is_none_or(|(_, old)| old != value) {
                 let (key, value) = (key.to_vec(), Some(value.to_vec()));
                 changed.push(Row { key, value });
             }
             ControlFlow::Continue(())
         })?;
-        changed.extend(before.map(|(old, _)| gone(old)));
+        changed.extend(previous_rows.map(|(old, _)| removed_row(old)));
         Ok(changed)
     }
 
     /// Blobs that a snapshot would carry now.
-    pub(super) fn live(&self) -> &BTreeSet<u64> {
+    pub(super) fn live_blob_set(&self) -> &BTreeSet<u64> {
         &self.live
     }
 
@@ -164,13 +164,13 @@ fn digest_matches_the_replica_comparison_digest() {
 }
 
 /// Which entry freed which blob. The shelf records that in the log column, with both indexes at the end of the key.
-fn freed(batch: &Batch) -> Vec<(u64, u64)> {
-    let in_log = batch.ops().iter().filter_map(|op| match op {
+fn freed_blobs(batch: &Batch) -> Vec<(u64, u64)> {
+    let log_keys = batch.ops().iter().filter_map(|op| match op {
         BatchOp::Put { column, key, .. } if *column == Column::Log => Some(key),
         _ => None,
     });
     let number = |bytes: &[u8]| u64::from_be_bytes(bytes.try_into().expect("8 bytes"));
-    let indexes = in_log.map(|key| key.last_chunk::<16>().expect("two indexes"));
+    let indexes = log_keys.map(|key| key.last_chunk::<16>().expect("two indexes"));
     indexes
         .map(|indexes| (number(&indexes[..8]), number(&indexes[8..])))
         .collect()

@@ -3,10 +3,10 @@
 use mail_model::{Level, ModSeq, SystemFlags, Uid};
 use proptest::prelude::*;
 
-use super::{BOXES, Mailbox, Message, Run, chosen};
+use super::{MAILBOX_NAMES, Mailbox, Message, Run, uids_from_bits};
 use crate::LockId;
 use crate::command::{
-    CreateMailbox, DeleteCommand, DeleteMailbox, ForgetDeleted, GroupCommand, Pop3Quit, PurgeDeleted, RenameMailbox,
+    CreateMailbox, DeleteCommand, DeleteMailbox, GroupCommand, Pop3Quit, PurgeDeleted, PurgeMessages, RenameMailbox,
     Retaining, Undelete,
 };
 use crate::query::{GetAccount, GetDeleted, GetMailbox};
@@ -38,8 +38,8 @@ pub(in crate::tests) enum Step {
 
 pub(super) fn step() -> impl Strategy<Value = Step> {
     prop_oneof![
-        2 => (1..BOXES.len()).prop_map(|mailbox| Step::Replace { mailbox }),
-        4 => (any::<u16>(), 0..BOXES.len()).prop_map(|(which, to)| Step::Undelete { which, to }),
+        2 => (1..MAILBOX_NAMES.len()).prop_map(|mailbox| Step::Replace { mailbox }),
+        4 => (any::<u16>(), 0..MAILBOX_NAMES.len()).prop_map(|(which, to)| Step::Undelete { which, to }),
         1 => any::<u16>().prop_map(|which| Step::Forget { which }),
         2 => (0_u8..60).prop_map(|minutes| Step::Drop { minutes }),
         2 => any::<Option<u16>>().prop_map(|uids| Step::OtherDeletes { uids }),
@@ -55,38 +55,41 @@ pub(super) struct Deleted {
 }
 
 impl Run {
-    fn keeps(&self) -> bool {
+    fn retains_deleted(&self) -> bool {
         self.replica.level >= Level::UNDELETE
     }
 
     /// Applies a command of Ann's that deletes these messages.
-    pub(super) fn delete<C: DeleteCommand>(&mut self, command: C, gone: Vec<(Uid, Message)>)
+    pub(super) fn delete<C: DeleteCommand>(&mut self, command: C, removed_messages: Vec<(Uid, Message)>)
     where
         Retaining<C>: GroupCommand,
     {
-        if !self.keeps() {
+        if !self.retains_deleted() {
             self.apply(command, None);
             return;
         }
         self.apply(Retaining(command), None);
         let deletion = self.replica.run_query(GetAccount { account: ANN }).unwrap().modseq;
         let deleted_ms = self.replica.now_ms;
-        self.deleted.extend(gone.into_iter().map(|(uid, message)| Deleted {
-            name: DeletedItemId {
-                deletion,
-                uid: Some(uid),
-            },
-            deleted_ms,
-            message: Some(message),
-        }));
+        self.deleted
+            .extend(removed_messages.into_iter().map(|(uid, message)| Deleted {
+                name: DeletedItemId {
+                    deletion,
+                    uid: Some(uid),
+                },
+                deleted_ms,
+                message: Some(message),
+            }));
     }
 
     /// Takes some messages out of the model. Returns their ids, and the messages that were still retained.
-    fn pick(&mut self, which: u16) -> (Vec<DeletedItemId>, Vec<Message>) {
+    fn pick(&mut self, selection_bits: u16) -> (Vec<DeletedItemId>, Vec<Message>) {
         let picked = (0..)
             .zip(&mut self.deleted)
-            .filter(|(at, _)| which & (1 << (at % 16)) != 0);
-        let (names, messages): (_, Vec<_>) = picked.map(|(_, one)| (one.name, one.message.take())).unzip();
+            .filter(|(at, _)| selection_bits & (1 << (at % 16)) != 0);
+        let (names, messages): (_, Vec<_>) = picked
+            .map(|(_, deleted_item)| (deleted_item.name, deleted_item.message.take()))
+            .unzip();
         (names, messages.into_iter().flatten().collect())
     }
 
@@ -94,35 +97,38 @@ impl Run {
         let account = ANN;
         match *step {
             Step::Replace { mailbox } => {
-                let gone = std::mem::take(&mut self.boxes[mailbox].messages);
-                let name = || name(BOXES[mailbox]);
-                self.delete(DeleteMailbox { account, name: name() }, gone.into_iter().collect());
+                let removed_messages = std::mem::take(&mut self.boxes[mailbox].messages);
+                let name = || name(MAILBOX_NAMES[mailbox]);
+                self.delete(
+                    DeleteMailbox { account, name: name() },
+                    removed_messages.into_iter().collect(),
+                );
                 self.boxes[mailbox] = Mailbox {
                     id: self.apply(CreateMailbox { account, name: name() }, None),
                     next: 1,
                     messages: Default::default(),
                 };
             }
-            _ if !self.keeps() => {}
+            _ if !self.retains_deleted() => {}
             Step::Undelete { which, to } => {
-                let (names, back) = self.pick(which);
+                let (names, recovered) = self.pick(which);
                 let amount = self.apply(
                     Undelete {
                         account,
-                        names,
-                        to: name(BOXES[to]),
+                        ids: names,
+                        to: name(MAILBOX_NAMES[to]),
                     },
                     None,
                 );
-                assert_eq!(amount.messages, back.len() as u64);
-                for message in back {
+                assert_eq!(amount.messages, recovered.len() as u64);
+                for message in recovered {
                     let flags = message.flags.without(SystemFlags::DELETED);
                     self.boxes[to].add(Message { flags, ..message });
                 }
             }
             Step::Forget { which } => {
                 let (names, _) = self.pick(which);
-                self.apply(ForgetDeleted { account, names }, None);
+                self.apply(PurgeMessages { account, ids: names }, None);
             }
             Step::Drop { minutes } => {
                 let (kept_ms, enough_bytes) = (u64::from(minutes) * 60_000, None);
@@ -135,11 +141,14 @@ impl Run {
                             },
                             None
                         )
-                        .more
+                        .has_more
                 );
                 let by_ms = self.replica.now_ms - kept_ms;
-                let old = self.deleted.iter_mut().filter(|one| one.deleted_ms <= by_ms);
-                old.for_each(|one| one.message = None);
+                let expired = self
+                    .deleted
+                    .iter_mut()
+                    .filter(|deleted_item| deleted_item.deleted_ms <= by_ms);
+                expired.for_each(|deleted_item| deleted_item.message = None);
             }
             Step::OtherDeletes { .. } if self.erasing => {}
             Step::OtherDeletes { uids } => self.other_deletes(uids),
@@ -159,7 +168,7 @@ impl Run {
             account,
             mailbox: inbox.id,
             uid_validity: inbox.uid_validity,
-            uids: chosen(uids).into_iter().collect(),
+            uids: uids_from_bits(uids).into_iter().collect(),
             holder: LockId([2; 16]),
         };
         self.apply(Retaining(quit), None);
@@ -167,11 +176,17 @@ impl Run {
 
     pub(super) fn compare_deleted(&self) {
         let (account, from) = (ANN, (ModSeq(0), 0));
-        let mut found = Vec::new();
+        let mut actual = Vec::new();
         for part in self.replica.run_query(GetDeleted { account, from }).unwrap().parts {
-            found.extend(part.messages.iter().map(|message| (part.deletion, Some(message.uid))));
+            actual.extend(part.messages.iter().map(|message| (part.deletion, Some(message.uid))));
         }
-        let kept = self.deleted.iter().filter(|one| one.message.is_some());
-        assert_eq!(found, Vec::from_iter(kept.map(|one| (one.name.deletion, one.name.uid))));
+        let retained = self
+            .deleted
+            .iter()
+            .filter(|deleted_item| deleted_item.message.is_some());
+        assert_eq!(
+            actual,
+            Vec::from_iter(retained.map(|deleted_item| (deleted_item.name.deletion, deleted_item.name.uid)))
+        );
     }
 }

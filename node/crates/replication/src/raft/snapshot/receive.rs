@@ -21,24 +21,26 @@ impl Machine {
     pub(crate) fn handle_snapshot_step(
         &self,
         row: RequestRow,
-        rest: Bytes,
+        body: Bytes,
     ) -> Result<(ReplyRow, usize), SnapshotError> {
-        let bytes = rest.len();
+        let bytes = body.len();
         match row {
             RequestRow::SnapshotRows {
                 last,
                 lengths,
-                continues,
+                is_continuation: continues,
                 ..
-            } => self.receive_rows(last.into(), continues, &lengths, rest)?,
+            } => self.receive_rows(last.into(), continues, &lengths, body)?,
             RequestRow::SnapshotBlob { last, index, .. } => {
-                let length = rpc::len_u32(&rest);
-                self.receive_blobs(last.into(), &[(index, length)], rest)?;
+                let length = rpc::len_u32(&body);
+                self.receive_blobs(last.into(), &[(index, length)], body)?;
             }
-            RequestRow::SnapshotBlobs { last, blobs, .. } => self.receive_blobs(last.into(), &blobs, rest)?,
-            RequestRow::SnapshotLacks { last, from, .. } => return Ok(self.missing_blobs(last.into(), from)?.reply()),
+            RequestRow::SnapshotBlobs { last, blobs, .. } => self.receive_blobs(last.into(), &blobs, body)?,
+            RequestRow::SnapshotMissingBlobs { last, from, .. } => {
+                return Ok(self.missing_blobs(last.into(), from)?.reply());
+            }
             RequestRow::SnapshotReuse { last, blobs, .. } => {
-                return Ok(self.reuse_blobs(last.into(), blobs, rest)?.reply());
+                return Ok(self.reuse_blobs(last.into(), blobs, body)?.reply());
             }
             _ => return Err(SnapshotError::NotAStep),
         }
@@ -48,36 +50,36 @@ impl Machine {
     fn receive_rows(
         &self,
         last: LogId,
-        continues: bool,
+        is_continuation: bool,
         lengths: &[(u32, u32)],
-        mut rest: Bytes,
+        mut body: Bytes,
     ) -> Result<(), SnapshotError> {
-        let staging = match continues {
-            true => self.staged(last)?,
+        let staging = match is_continuation {
+            true => self.staging_for(last)?,
             false => self.store().stage(&last.to_record())?,
         };
         let mut rows = Vec::with_capacity(lengths.len());
         for (key_len, value_len) in lengths {
-            let key = rpc::take(&mut rest, *key_len)?;
-            rows.push((key, rpc::take(&mut rest, *value_len)?));
+            let key = rpc::take(&mut body, *key_len)?;
+            rows.push((key, rpc::take(&mut body, *value_len)?));
         }
         Ok(staging.put_state(rows)?)
     }
 
-    fn staged(&self, last: LogId) -> Result<Staging<'_>, SnapshotError> {
+    fn staging_for(&self, last: LogId) -> Result<Staging<'_>, SnapshotError> {
         let staged = self.store().staged(&last.to_record());
         staged.ok_or(SnapshotError::Superseded(LogIndex(last.index)))
     }
 
     /// One page of the missing blobs that the staged state refers to.
     fn missing_blobs(&self, last: LogId, from: LogIndex) -> Result<MissingBlobs, SnapshotError> {
-        let staging = self.staged(last)?;
-        let live = self.app().live_blobs(&staging.view()?, from, COPY_BLOBS_MAX)?;
-        let next = live
+        let staging = self.staging_for(last)?;
+        let live_indexes = self.app().live_blobs(&staging.view()?, from, COPY_BLOBS_MAX)?;
+        let next = live_indexes
             .last()
-            .filter(|_| live.len() >= COPY_BLOBS_MAX)
+            .filter(|_| live_indexes.len() >= COPY_BLOBS_MAX)
             .map(|last| LogIndex(last.0 + 1));
-        let is_live = |index: LogIndex| live.binary_search(&index).is_ok();
+        let is_live = |index: LogIndex| live_indexes.binary_search(&index).is_ok();
         let is_intact = |record: &[u8]| piece::verify(&Bytes::copy_from_slice(record)).is_ok();
         let range = from..next.unwrap_or(LogIndex(u64::MAX));
         let mut read_bytes = 0;
@@ -87,14 +89,14 @@ impl Machine {
         })?;
         let (applied, shelf) = (self.applied().borrow().0, self.store().shelf().label());
         let mut blobs = Vec::new();
-        for index in live.into_iter().filter(|index| !staged.contains(index)) {
+        for index in live_indexes.into_iter().filter(|index| !staged.contains(index)) {
             // An intact local body need not be sent. An unapplied entry may be uncommitted, though, and may then be another
             // leader's entry with a different body.
-            let own = match index.0 <= applied {
+            let local_record = match index.0 <= applied {
                 true => intact_record(shelf, self.store().blob(index))?,
                 false => None,
             };
-            match own {
+            match local_record {
                 Some(record) => read_bytes += self.stage_blobs(&staging, vec![(index, record)], Source::Shelf)?,
                 None => blobs.push(index),
             }
@@ -110,18 +112,24 @@ impl Machine {
 
     /// Reuses the `blobs` that the group's retired replicas left on this shelf, if they match `checksums`. Returns the blobs that
     /// are still missing.
-    fn reuse_blobs(&self, last: LogId, blobs: Vec<LogIndex>, mut values: Bytes) -> Result<MissingBlobs, SnapshotError> {
-        let (staging, left) = (self.staged(last)?, self.store().inactive_replica_views()?);
+    fn reuse_blobs(
+        &self,
+        last: LogId,
+        blobs: Vec<LogIndex>,
+        mut checksums: Bytes,
+    ) -> Result<MissingBlobs, SnapshotError> {
+        let (staging, retired_views) = (self.staging_for(last)?, self.store().inactive_replica_views()?);
         let shelf = self.store().shelf().label();
         let mut missing = MissingBlobs::default();
         for index in blobs {
-            let value = rpc::take(&mut values, HASH_BYTES)?;
-            let matches_hash = |record: &Bytes| piece::summary(record).is_ok_and(|found| found.value[..] == value[..]);
-            let mut found = None;
-            for view in &left {
-                found = found.or(intact_record(shelf, view.blob(index))?.filter(matches_hash));
+            let checksum = rpc::take(&mut checksums, HASH_BYTES)?;
+            let matches_hash =
+                |record: &Bytes| piece::summary(record).is_ok_and(|candidate| candidate.value[..] == checksum[..]);
+            let mut candidate = None;
+            for view in &retired_views {
+                candidate = candidate.or(intact_record(shelf, view.blob(index))?.filter(matches_hash));
             }
-            match found {
+            match candidate {
                 Some(record) => {
                     missing.read_bytes += self.stage_blobs(&staging, vec![(index, record)], Source::Shelf)?
                 }
@@ -131,26 +139,31 @@ impl Machine {
         Ok(missing)
     }
 
-    fn receive_blobs(&self, last: LogId, blobs: &[(LogIndex, u32)], mut rest: Bytes) -> Result<(), SnapshotError> {
+    fn receive_blobs(&self, last: LogId, blobs: &[(LogIndex, u32)], mut body: Bytes) -> Result<(), SnapshotError> {
         let mut records = Vec::with_capacity(blobs.len());
         for (index, length) in blobs {
-            let record = rpc::take(&mut rest, *length)?;
+            let record = rpc::take(&mut body, *length)?;
             match piece::verify(&record) {
                 Ok(_) | Err(PieceError::Lost) => records.push((*index, record)),
                 Err(error @ PieceError::Unknown { .. }) => return Err(SnapshotError::Newer(*index, error)),
                 Err(error) => return Err(SnapshotError::Damaged(*index, error)),
             }
         }
-        self.stage_blobs(&self.staged(last)?, records, Source::Network)?;
+        self.stage_blobs(&self.staging_for(last)?, records, Source::Network)?;
         Ok(())
     }
 
     /// Stages blobs and returns their size in bytes.
-    fn stage_blobs(&self, to: &Staging<'_>, blobs: Vec<(LogIndex, Bytes)>, from: Source) -> Result<usize, ShelfError> {
+    fn stage_blobs(
+        &self,
+        staging: &Staging<'_>,
+        blobs: Vec<(LogIndex, Bytes)>,
+        source: Source,
+    ) -> Result<usize, ShelfError> {
         let shelf = self.store().shelf().label().name.to_string();
         let bytes: usize = blobs.iter().map(|(_, record)| record.len()).sum();
-        to.put_blobs(blobs)?;
-        metrics::counter!("holdfast_rebuilt_bytes_total", "shelf" => shelf, "from" => from.as_str())
+        staging.put_blobs(blobs)?;
+        metrics::counter!("holdfast_rebuilt_bytes_total", "shelf" => shelf, "from" => source.as_str())
             .increment(bytes as u64);
         Ok(bytes)
     }
@@ -166,7 +179,7 @@ impl Machine {
                 last_log_id: Some(last),
                 last_membership: membership,
             },
-            snapshot: GroupSnapshot::Staged(self.staged(last)?.complete()?),
+            snapshot: GroupSnapshot::Staged(self.staging_for(last)?.complete()?),
         })
     }
 }
@@ -186,7 +199,7 @@ struct MissingBlobs {
 impl MissingBlobs {
     fn reply(self) -> (ReplyRow, usize) {
         let (blobs, next, may_reuse) = (self.blobs, self.next, self.may_reuse);
-        (ReplyRow::Lacks { blobs, next, may_reuse }, self.read_bytes)
+        (ReplyRow::MissingBlobs { blobs, next, may_reuse }, self.read_bytes)
     }
 }
 
@@ -232,7 +245,7 @@ mod tests {
     use super::*;
     use crate::api::Token;
     use crate::raft::pieces::newer_format_record;
-    use crate::raft::snapshot::tests::{machine, record, upto};
+    use crate::raft::snapshot::tests::{log_id_at, machine, record};
 
     /// A replica whose log has blobs at 1 and 3.
     fn replica(shelf: &Shelf, id: u64) -> ReplicaStore {
@@ -245,14 +258,14 @@ mod tests {
     }
 
     fn missing_blobs(machine: &Machine, last: LogId) -> Vec<u64> {
-        let lacking = machine.missing_blobs(last, LogIndex(0)).unwrap();
-        lacking.blobs.into_iter().map(|index| index.0).collect()
+        let missing = machine.missing_blobs(last, LogIndex(0)).unwrap();
+        missing.blobs.into_iter().map(|index| index.0).collect()
     }
 
     #[test]
     fn blob_of_an_unapplied_entry_is_not_reused_for_a_snapshot() {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
-        let (machine, last) = (machine(replica(&shelf, 1), &[3]), upto(9));
+        let (machine, last) = (machine(replica(&shelf, 1), &[3]), log_id_at(9));
         machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
         assert_eq!(missing_blobs(&machine, last), [3]);
         machine.applied().replace(Token(3));
@@ -264,18 +277,18 @@ mod tests {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
         let first = machine(store.clone(), &[5, 6, 7]);
-        first.receive_rows(upto(8), false, &[], Bytes::new()).unwrap();
-        assert_eq!(missing_blobs(&first, upto(8)), [5, 6, 7]);
-        let one = record("x");
-        let sent = [5, 6].map(|index| (LogIndex(index), rpc::len_u32(&one)));
-        let records = Bytes::from([&one[..], &one[..]].concat());
-        first.receive_blobs(upto(8), &sent, records).unwrap();
+        first.receive_rows(log_id_at(8), false, &[], Bytes::new()).unwrap();
+        assert_eq!(missing_blobs(&first, log_id_at(8)), [5, 6, 7]);
+        let blob_record = record("x");
+        let sent = [5, 6].map(|index| (LogIndex(index), rpc::len_u32(&blob_record)));
+        let records = Bytes::from([&blob_record[..], &blob_record[..]].concat());
+        first.receive_blobs(log_id_at(8), &sent, records).unwrap();
         // Another leader with a later snapshot, in which the body of entry 5 is deleted.
         let second = machine(store.clone(), &[6, 7, 9]);
-        second.receive_rows(upto(10), false, &[], Bytes::new()).unwrap();
-        assert_eq!(missing_blobs(&second, upto(10)), [7, 9]);
-        let gathered = store.stage(&upto(10).to_record()).unwrap().view().unwrap();
-        assert!(gathered.blob(LogIndex(5)).unwrap().is_none() && gathered.blob(LogIndex(6)).unwrap().is_some());
+        second.receive_rows(log_id_at(10), false, &[], Bytes::new()).unwrap();
+        assert_eq!(missing_blobs(&second, log_id_at(10)), [7, 9]);
+        let staged_view = store.stage(&log_id_at(10).to_record()).unwrap().view().unwrap();
+        assert!(staged_view.blob(LogIndex(5)).unwrap().is_none() && staged_view.blob(LogIndex(6)).unwrap().is_some());
     }
 
     #[test]
@@ -284,34 +297,43 @@ mod tests {
         let machine = machine(shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap(), &[]);
         let row = |key: &'static [u8]| ([(1, 0)], Bytes::from_static(key));
         let (lengths, a) = row(b"a");
-        machine.receive_rows(upto(8), false, &lengths, a.clone()).unwrap();
-        machine.receive_rows(upto(9), false, &lengths, a.clone()).unwrap();
-        let late = machine.receive_rows(upto(8), true, &lengths, a);
-        assert!(matches!(late, Err(SnapshotError::Superseded(_))), "{late:?}");
-        assert!(machine.staged_snapshot(upto(8), StoredMembership::default()).is_err());
+        machine.receive_rows(log_id_at(8), false, &lengths, a.clone()).unwrap();
+        machine.receive_rows(log_id_at(9), false, &lengths, a.clone()).unwrap();
+        let late_result = machine.receive_rows(log_id_at(8), true, &lengths, a);
+        assert!(
+            matches!(late_result, Err(SnapshotError::Superseded(_))),
+            "{late_result:?}"
+        );
+        assert!(
+            machine
+                .staged_snapshot(log_id_at(8), StoredMembership::default())
+                .is_err()
+        );
         let (lengths, b) = row(b"b");
-        machine.receive_rows(upto(9), true, &lengths, b).unwrap();
-        let gathered = machine.staged(upto(9)).unwrap().view().unwrap();
-        assert!(gathered.get(b"a").unwrap().is_some() && gathered.get(b"b").unwrap().is_some());
+        machine.receive_rows(log_id_at(9), true, &lengths, b).unwrap();
+        let staged_view = machine.staging_for(log_id_at(9)).unwrap().view().unwrap();
+        assert!(staged_view.get(b"a").unwrap().is_some() && staged_view.get(b"b").unwrap().is_some());
     }
 
     #[test]
     fn transfer_restarts_if_a_power_cut_may_have_lost_steps() {
         let disk = MemDisk::new("mem");
         let shelf = Shelf::simulated(disk.open()).unwrap();
-        let before = machine(shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap(), &[]);
+        let machine_before = machine(shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap(), &[]);
         let row = |key: &'static [u8]| ([(1, 0)], Bytes::from_static(key));
         let ((lengths, a), (_, b)) = (row(b"a"), row(b"b"));
-        before.receive_rows(upto(8), false, &lengths, a.clone()).unwrap();
+        machine_before
+            .receive_rows(log_id_at(8), false, &lengths, a.clone())
+            .unwrap();
         disk.crash(Crash::LoseUnsynced);
         let shelf = Shelf::simulated(disk.open()).unwrap();
-        let after = machine(shelf.replica(ReplicaId(1)).unwrap(), &[]);
-        let next = after.receive_rows(upto(8), true, &lengths, b.clone());
+        let machine_after = machine(shelf.replica(ReplicaId(1)).unwrap(), &[]);
+        let next = machine_after.receive_rows(log_id_at(8), true, &lengths, b.clone());
         assert!(matches!(next, Err(SnapshotError::Superseded(_))), "{next:?}");
-        after.receive_rows(upto(8), false, &lengths, a).unwrap();
-        after.receive_rows(upto(8), true, &lengths, b).unwrap();
-        let gathered = after.staged(upto(8)).unwrap().view().unwrap();
-        assert!(gathered.get(b"a").unwrap().is_some() && gathered.get(b"b").unwrap().is_some());
+        machine_after.receive_rows(log_id_at(8), false, &lengths, a).unwrap();
+        machine_after.receive_rows(log_id_at(8), true, &lengths, b).unwrap();
+        let staged_view = machine_after.staging_for(log_id_at(8)).unwrap().view().unwrap();
+        assert!(staged_view.get(b"a").unwrap().is_some() && staged_view.get(b"b").unwrap().is_some());
     }
 
     #[test]
@@ -320,16 +342,16 @@ mod tests {
         let lost = replica(&shelf, 1);
         shelf.retire_replica(lost.id()).unwrap();
         let store = shelf.create_replica(ReplicaId(2), GroupId(1)).unwrap();
-        let (machine, last) = (machine(store, &[1, 3, 4]), upto(9));
+        let (machine, last) = (machine(store, &[1, 3, 4]), log_id_at(9));
         machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
-        let wanted = machine.missing_blobs(last, LogIndex(0)).unwrap();
-        assert!(wanted.may_reuse);
+        let missing = machine.missing_blobs(last, LogIndex(0)).unwrap();
+        assert!(missing.may_reuse);
         // The group was recovered from a replica with a different entry at index 3, and has an entry at index 4 that was never on
         // this shelf.
-        let values = ["body 1", "another body", "body 4"].map(|text| *blake3::hash(text.as_bytes()).as_bytes());
-        let values = Bytes::from(values.concat());
+        let checksums = ["body 1", "another body", "body 4"].map(|text| *blake3::hash(text.as_bytes()).as_bytes());
+        let checksums = Bytes::from(checksums.concat());
         assert_eq!(
-            machine.reuse_blobs(last, wanted.blobs, values).unwrap().blobs,
+            machine.reuse_blobs(last, missing.blobs, checksums).unwrap().blobs,
             [3, 4].map(LogIndex)
         );
         assert_eq!(missing_blobs(&machine, last), [3, 4]);
@@ -344,7 +366,7 @@ mod tests {
         let entries = vec![entry(LogIndex(0), None), entry(index, Some(newer.clone()))];
         store.append(entries, Box::new(|done| done.unwrap()));
         shelf.pump();
-        let (machine, last) = (machine(store.clone(), &[1]), upto(9));
+        let (machine, last) = (machine(store.clone(), &[1]), log_id_at(9));
         machine.applied().replace(Token(1));
         machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
         let error = machine.missing_blobs(last, index).unwrap_err();
@@ -353,21 +375,27 @@ mod tests {
             "{error}"
         );
         assert_eq!(store.blob(index).unwrap(), Some(newer.clone()));
-        let taken = machine.receive_blobs(last, &[(index, rpc::len_u32(&newer))], newer);
-        assert!(matches!(taken, Err(SnapshotError::Newer(..))), "{taken:?}");
+        let receive_result = machine.receive_blobs(last, &[(index, rpc::len_u32(&newer))], newer);
+        assert!(
+            matches!(receive_result, Err(SnapshotError::Newer(..))),
+            "{receive_result:?}"
+        );
     }
 
     #[test]
     fn blob_that_arrives_damaged_stays_missing() {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
-        let (machine, last) = (machine(store, &[5]), upto(8));
+        let (machine, last) = (machine(store, &[5]), log_id_at(8));
         machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
         let mut damaged = record("x").to_vec();
         *damaged.last_mut().unwrap() ^= 1;
         let sent = [(LogIndex(5), rpc::len_u32(&damaged))];
-        let taken = machine.receive_blobs(last, &sent, Bytes::from(damaged));
-        assert!(matches!(taken, Err(SnapshotError::Damaged(..))), "{taken:?}");
+        let receive_result = machine.receive_blobs(last, &sent, Bytes::from(damaged));
+        assert!(
+            matches!(receive_result, Err(SnapshotError::Damaged(..))),
+            "{receive_result:?}"
+        );
         assert_eq!(missing_blobs(&machine, last), [5]);
     }
 }

@@ -14,7 +14,7 @@ use openraft::network::RPCOption;
 use openraft::raft::SnapshotResponse;
 use shelf::{KeyRange, Shelf, ShelfError, StateView, piece};
 
-use crate::limits::{COPY_BYTES_MAX, COPY_ROWS_MAX, COPY_STEPS_AT_ONCE, SNAPSHOT_STEP_MS};
+use crate::limits::{COPY_BYTES_MAX, COPY_ROWS_MAX, COPY_STEP_CONCURRENCY, SNAPSHOT_STEP_TIMEOUT_MS};
 use crate::raft::io_error;
 use crate::raft::level::level_of;
 use crate::raft::machine::{GroupSnapshot, Machine, RaftSnapshot};
@@ -57,11 +57,11 @@ pub(crate) async fn send<C: GroupTypes>(
         machine,
         last,
         // openraft's timeout is meant for one small call, so it applies to each step.
-        step_option: RPCOption::new(option.hard_ttl().max(Duration::from_millis(SNAPSHOT_STEP_MS))),
+        step_option: RPCOption::new(option.hard_ttl().max(Duration::from_millis(SNAPSHOT_STEP_TIMEOUT_MS))),
     };
     let mut from = transfer.send_rows(&view, Vec::new()).await?;
     // Count the transfer only after the first reply, so that attempts to reach an unavailable replica do not pin the log.
-    let _counted = transfer.machine.transfers().0.clone();
+    let _transfer_guard = transfer.machine.transfers().0.clone();
     while let Some(start) = from {
         from = transfer.send_rows(&view, start).await?;
     }
@@ -73,15 +73,21 @@ pub(crate) async fn send<C: GroupTypes>(
         last: LogIdRow::from(&last),
         membership: StoredMembershipRow::from(&snapshot.meta.last_membership),
     };
-    let called = peer.call(Class::Log, rpc::write_request(&row, &[]), &transfer.step_option);
-    let (ReplyRow::Vote { vote: held, .. }, _) = called.await.map_err(to_streaming_error)? else {
+    let install_call = peer.call(Class::Log, rpc::write_request(&row, &[]), &transfer.step_option);
+    let (
+        ReplyRow::Vote {
+            vote: receiver_vote, ..
+        },
+        _,
+    ) = install_call.await.map_err(to_streaming_error)?
+    else {
         return Err(storage_error(UNEXPECTED_REPLY));
     };
-    let held = Vote::from(held);
-    if held.leader_id == vote.leader_id {
+    let receiver_vote = Vote::from(receiver_vote);
+    if receiver_vote.leader_id == vote.leader_id {
         peer.record_installed(&vote, last);
     }
-    Ok(SnapshotResponse::new(held))
+    Ok(SnapshotResponse::new(receiver_vote))
 }
 
 /// One snapshot transfer to one replica.
@@ -104,10 +110,10 @@ impl<C: GroupTypes> Transfer<'_, C> {
 
     /// Sends the page of rows that begins at `start`. Returns the start of the next page.
     async fn send_rows(&self, view: &StateView, start: Vec<u8>) -> Result<Option<Vec<u8>>, StreamingError<C>> {
-        let (view, continues) = (view.clone(), !start.is_empty());
+        let (view, is_continuation) = (view.clone(), !start.is_empty());
         let read = run_throttled::<C, _>(self.shelf(), move || {
             // Send the level first, so that no row reaches a node whose release cannot read it.
-            let mark = (!continues).then(|| level_of(&view));
+            let mark = (!is_continuation).then(|| level_of(&view));
             let page = read_page(&view, start)?;
             let bytes = page.bytes.len();
             Ok(((mark.transpose(), page), bytes))
@@ -117,7 +123,7 @@ impl<C: GroupTypes> Transfer<'_, C> {
             to: self.peer.target(),
             last: LogIdRow::from(&self.last),
             lengths: page.lengths,
-            continues,
+            is_continuation,
             mark: mark.map_err(storage_error)?.filter(|mark| !mark.level.is_first()),
         };
         self.call(&row, &[&page.bytes]).await?;
@@ -136,7 +142,7 @@ impl<C: GroupTypes> Transfer<'_, C> {
             Ok(Some((records, (missing, from))))
         });
         let send = |records| self.send_records(records);
-        steps.try_for_each_concurrent(COPY_STEPS_AT_ONCE, send).await
+        steps.try_for_each_concurrent(COPY_STEP_CONCURRENCY, send).await
     }
 
     async fn send_records(&self, records: Records) -> Result<(), StreamingError<C>> {
@@ -155,12 +161,12 @@ impl<C: GroupTypes> Transfer<'_, C> {
         &self,
         from: LogIndex,
     ) -> Result<(VecDeque<LogIndex>, Option<LogIndex>), StreamingError<C>> {
-        let row = RequestRow::SnapshotLacks {
+        let row = RequestRow::SnapshotMissingBlobs {
             to: self.peer.target(),
             last: LogIdRow::from(&self.last),
             from,
         };
-        let ReplyRow::Lacks { blobs, next, may_reuse } = self.call(&row, &[]).await? else {
+        let ReplyRow::MissingBlobs { blobs, next, may_reuse } = self.call(&row, &[]).await? else {
             return Err(storage_error(UNEXPECTED_REPLY));
         };
         let blobs = match may_reuse && !blobs.is_empty() {
@@ -173,11 +179,12 @@ impl<C: GroupTypes> Transfer<'_, C> {
     /// Asks the receiver to reuse the copies of these blobs that retired replicas left on its shelf. Returns the blobs that must
     /// still be sent.
     async fn request_reuse(&self, blobs: Vec<LogIndex>) -> Result<Vec<LogIndex>, StreamingError<C>> {
-        let (mut values, mut left) = (BytesMut::new(), VecDeque::from(blobs.clone()));
-        while !left.is_empty() {
-            for (_, record) in self.read_blobs(&mut left).await? {
+        let (mut checksums, mut pending) = (BytesMut::new(), VecDeque::from(blobs.clone()));
+        while !pending.is_empty() {
+            for (_, record) in self.read_blobs(&mut pending).await? {
                 // A lost piece gets a zero checksum, which matches nothing.
-                values.extend_from_slice(&piece::summary(&record).map_or([0; 32], |found| found.value));
+                checksums
+                    .extend_from_slice(&piece::summary(&record).map_or([0; 32], |piece_summary| piece_summary.value));
             }
         }
         let row = RequestRow::SnapshotReuse {
@@ -185,18 +192,18 @@ impl<C: GroupTypes> Transfer<'_, C> {
             last: LogIdRow::from(&self.last),
             blobs,
         };
-        match self.call(&row, &[&values]).await? {
-            ReplyRow::Lacks { blobs, .. } => Ok(blobs),
+        match self.call(&row, &[&checksums]).await? {
+            ReplyRow::MissingBlobs { blobs, .. } => Ok(blobs),
             _ => Err(storage_error(UNEXPECTED_REPLY)),
         }
     }
 
     /// Removes and reads a prefix of `blobs`: as many as fit in one step, and at least one.
     async fn read_blobs(&self, blobs: &mut VecDeque<LogIndex>) -> Result<Records, StreamingError<C>> {
-        let (store, wanted) = (self.machine.store().clone(), blobs.clone());
+        let (store, indexes) = (self.machine.store().clone(), blobs.clone());
         let read = run_throttled::<C, _>(self.shelf(), move || {
             let (mut read, mut bytes) = (Vec::new(), 0);
-            for index in wanted {
+            for index in indexes {
                 let record = intact_record(store.shelf().label(), store.blob(index))?;
                 bytes += record.as_ref().map_or(0, Bytes::len);
                 read.push(record);
@@ -232,11 +239,11 @@ impl<C: GroupTypes> Transfer<'_, C> {
     /// Sends one step to the receiver. A permit limits the concurrent steps from this shelf.
     async fn call(&self, row: &RequestRow, parts: &[&[u8]]) -> Result<ReplyRow, StreamingError<C>> {
         let _permit = self.shelf().bulk().permit().await;
-        let called = self
+        let call_result = self
             .peer
             .call(Class::Bulk, encode_record_parts(row, parts), &self.step_option)
             .await;
-        called.map(|(reply, _)| reply).map_err(to_streaming_error)
+        call_result.map(|(reply, _)| reply).map_err(to_streaming_error)
     }
 }
 

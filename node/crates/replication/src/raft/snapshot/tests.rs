@@ -26,7 +26,7 @@ const REPLICA: ReplicaId = ReplicaId(1);
 struct BlobReferences(&'static [u64]);
 
 impl StateMachine for BlobReferences {
-    fn grows(&self, _: &[u8]) -> bool {
+    fn increases_disk_usage(&self, _: &[u8]) -> bool {
         true
     }
 
@@ -49,11 +49,11 @@ pub(super) fn record(text: &str) -> Bytes {
     piece.unwrap().record
 }
 
-pub(super) fn machine(store: ReplicaStore, needs: &'static [u64]) -> Machine {
-    Machine::open(store, Arc::new(BlobReferences(needs)), Arc::default()).unwrap()
+pub(super) fn machine(store: ReplicaStore, live_indexes: &'static [u64]) -> Machine {
+    Machine::open(store, Arc::new(BlobReferences(live_indexes)), Arc::default()).unwrap()
 }
 
-pub(super) fn upto(index: u64) -> LogId {
+pub(super) fn log_id_at(index: u64) -> LogId {
     LogId::new(Vote::new_committed(2, ReplicaId(2)).leader_id, index)
 }
 
@@ -104,12 +104,12 @@ struct Receiver {
 }
 
 impl Receiver {
-    fn new(before: impl Fn(&Self, usize) + Send + Sync + 'static) -> Arc<Self> {
+    fn new(before_step: impl Fn(&Self, usize) + Send + Sync + 'static) -> Arc<Self> {
         let disk = MemDisk::new("receiver");
         Arc::new(Self {
             machine: Mutex::new(machine(store_on(&disk), BODIES)),
             disk,
-            before: Box::new(before),
+            before: Box::new(before_step),
             steps: AtomicUsize::new(0),
         })
     }
@@ -128,19 +128,19 @@ impl Receiver {
         self.store().state_view().unwrap().get(b"row").unwrap().is_some()
     }
 
-    fn answer(&self, row: RequestRow, rest: Bytes) -> Result<ReplyRow, super::SnapshotError> {
+    fn answer(&self, row: RequestRow, frame_data: Bytes) -> Result<ReplyRow, super::SnapshotError> {
         (self.before)(self, self.steps.fetch_add(1, Ordering::Relaxed));
         let machine = self.machine.lock().unwrap();
         let RequestRow::SnapshotInstall { vote, last, .. } = row else {
-            return Ok(machine.handle_snapshot_step(row, rest)?.0);
+            return Ok(machine.handle_snapshot_step(row, frame_data)?.0);
         };
-        let GroupSnapshot::Staged(gathered) = machine
+        let GroupSnapshot::Staged(staged_snapshot) = machine
             .staged_snapshot(last.into(), StoredMembership::default())?
             .snapshot
         else {
             unreachable!("it was gathered")
         };
-        gathered.install(LogIndex(7), Box::new(|done| done.unwrap()));
+        staged_snapshot.install(LogIndex(7), Box::new(|done| done.unwrap()));
         machine.store().shelf().pump();
         Ok(ReplyRow::Vote {
             vote,
@@ -160,7 +160,7 @@ impl Receiver {
         let peer = peers.new_client(REPLICA, &place).await;
         let snapshot = RaftSnapshot {
             meta: GroupSnapshotMeta {
-                last_log_id: Some(upto(7)),
+                last_log_id: Some(log_id_at(7)),
                 last_membership: StoredMembership::default(),
             },
             snapshot: GroupSnapshot::View(from.store().state_view().unwrap(), from.clone()),
@@ -208,8 +208,11 @@ async fn power_cut_during_or_after_a_transfer_loses_no_blob() {
         to.cut_power(crash);
         assert!(to.is_installed());
         for index in BODIES {
-            let found = to.store().blob(LogIndex(*index)).unwrap();
-            assert!(found == Some(body(*index)), "body {index}, step {cut_at}, {crash:?}");
+            let stored_blob = to.store().blob(LogIndex(*index)).unwrap();
+            assert!(
+                stored_blob == Some(body(*index)),
+                "body {index}, step {cut_at}, {crash:?}"
+            );
         }
     }
 }
@@ -217,26 +220,29 @@ async fn power_cut_during_or_after_a_transfer_loses_no_blob() {
 #[tokio::test]
 async fn sender_pins_its_log_but_holds_no_view_while_sending_blobs() {
     let (disk, store) = sender(BODIES);
-    let (from, seen) = (machine(store, BODIES), Arc::new(Mutex::new(Vec::new())));
-    let (sending, notes) = (from.clone(), seen.clone());
+    let (from, observations) = (machine(store, BODIES), Arc::new(Mutex::new(Vec::new())));
+    let (sending, shared_observations) = (from.clone(), observations.clone());
     let to = Receiver::new(move |_, _| {
-        notes
+        shared_observations
             .lock()
             .unwrap()
-            .push((disk.snapshots(), sending.transfers().is_sending()))
+            .push((disk.snapshot_count(), sending.transfers().is_sending()))
     });
     assert!(to.receive_from(&from).await && !from.transfers().is_sending());
-    let seen = seen.lock().unwrap();
-    assert_eq!(seen[..], [(1, false), (0, true), (0, true), (0, true), (0, true)]);
+    let observations = observations.lock().unwrap();
+    assert_eq!(
+        observations[..],
+        [(1, false), (0, true), (0, true), (0, true), (0, true)]
+    );
 }
 
 #[tokio::test]
 async fn a_missing_body_comes_from_a_third_replica_unless_it_was_deleted_meanwhile() {
-    for (needs, is_installed) in [(BODIES, true), (&BODIES[1..], false)] {
+    for (live_indexes, is_installed) in [(BODIES, true), (&BODIES[1..], false)] {
         let (disk, store) = sender(&BODIES[1..]);
         let to = Receiver::new(|_, _| {});
-        assert_eq!(to.receive_from(&machine(store, needs)).await, is_installed);
+        assert_eq!(to.receive_from(&machine(store, live_indexes)).await, is_installed);
         assert_eq!(to.is_installed(), is_installed);
-        assert_eq!(disk.keys(Column::Blob).len(), needs.len());
+        assert_eq!(disk.keys(Column::Blob).len(), live_indexes.len());
     }
 }

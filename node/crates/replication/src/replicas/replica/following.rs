@@ -11,7 +11,7 @@ use openraft::type_config::TypeConfigExt;
 
 use super::Replica;
 use crate::api::Token;
-use crate::limits::{APPLY_TOGETHER_MS, LEADER_MISSED_MS};
+use crate::limits::{APPLY_BATCH_DELAY_MS, LEADER_SILENCE_TIMEOUT_MS};
 use crate::raft::commit_index::CommitTracker;
 use crate::record::Record;
 use crate::types::{GroupTypes, InstantOf, LogId, Vote};
@@ -27,8 +27,9 @@ impl<C: GroupTypes> Replica<C> {
 
     /// Whether this replica has recently received a message from a leader.
     pub(super) fn has_recent_leader_contact(&self) -> bool {
-        let missed_after = Duration::from_millis(LEADER_MISSED_MS);
-        self.last_leader_contact().is_some_and(|at| at.elapsed() < missed_after)
+        let silence_timeout = Duration::from_millis(LEADER_SILENCE_TIMEOUT_MS);
+        self.last_leader_contact()
+            .is_some_and(|contact_at| contact_at.elapsed() < silence_timeout)
     }
 
     pub(crate) fn current_vote(&self) -> Vote {
@@ -62,7 +63,7 @@ impl<C: GroupTypes> Replica<C> {
         let replica = Arc::downgrade(self);
         drop(C::spawn(async move {
             loop {
-                C::sleep(Duration::from_millis(APPLY_TOGETHER_MS)).await;
+                C::sleep(Duration::from_millis(APPLY_BATCH_DELAY_MS)).await;
                 let Some(replica) = replica.upgrade() else { return };
                 let pending = replica.commit_tracker().after_pause();
                 if pending.is_none() {
@@ -113,7 +114,7 @@ impl<C: GroupTypes> Replica<C> {
         }
         let update = self.commit_tracker().record_waiter(at_least.0);
         self.notify_committed(update);
-        let reached = applied.wait_for(|applied| *applied >= at_least);
-        C::timeout(timeout, reached).await.is_ok()
+        let wait_future = applied.wait_for(|applied| *applied >= at_least);
+        C::timeout(timeout, wait_future).await.is_ok()
     }
 }

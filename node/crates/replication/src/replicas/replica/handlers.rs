@@ -14,7 +14,7 @@ use crate::types::{GroupTypes, LogId, StoredMembership, Vote};
 
 impl<C: GroupTypes> Replica<C> {
     pub(crate) async fn append(self: &Arc<Self>, mut request: AppendEntriesRequest<C>) -> Bytes {
-        let arrived = C::now();
+        let arrived_at = C::now();
         // Directory changes must take effect on every node immediately.
         if self.group() != GroupId::SYSTEM && self.commit_tracker().on_request(&mut request) {
             self.spawn_batched_apply();
@@ -24,7 +24,7 @@ impl<C: GroupTypes> Replica<C> {
                 if !matches!(reply, AppendEntriesResponse::HigherVote(_)) {
                     self.quiescence().roll_call_leader = None;
                     let mut last_contact = self.last_leader_contact();
-                    *last_contact = (*last_contact).max(Some(arrived));
+                    *last_contact = (*last_contact).max(Some(arrived_at));
                 }
                 rpc::append_reply(&reply)
             }
@@ -46,7 +46,7 @@ impl<C: GroupTypes> Replica<C> {
 
     pub(crate) async fn transfer(&self, from: Vote, leader: ReplicaId) -> Bytes {
         self.end_quiescence();
-        self.quiescence().transferred = Some(from);
+        self.quiescence().transferred_leader = Some(from);
         match self
             .raft
             .handle_transfer_leader(TransferLeaderRequest::new(from, leader, None))
@@ -85,11 +85,11 @@ impl<C: GroupTypes> Replica<C> {
 
     /// Reports the last log id and the vote, for choosing a new leader.
     pub(crate) async fn log_end(&self) -> Bytes {
-        let held = self
+        let raft_state = self
             .raft
             .with_raft_state(|state| (state.log_ids.last().copied(), *state.vote_ref()))
             .await;
-        match held {
+        match raft_state {
             Ok((last, vote)) => {
                 let row = ReplyRow::LogEnd {
                     last: last.as_ref().map(LogIdRow::from),

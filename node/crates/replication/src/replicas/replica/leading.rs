@@ -9,11 +9,11 @@ use openraft::async_runtime::WatchReceiver;
 use openraft::type_config::TypeConfigExt;
 
 use super::{ProposalResult, Replica};
-use crate::limits::PROOF_MS;
+use crate::limits::TRANSFER_PROBE_TIMEOUT_MS;
 use crate::types::{GroupTypes, LogCommand, LogId, ReplicaPlace};
 
 /// How a leader keeps its followers from campaigning.
-pub(crate) enum Beat {
+pub(crate) enum LeaderTick {
     Heartbeat,
     /// The group is quiescent at this entry.
     RollCall(LogId),
@@ -26,8 +26,8 @@ impl<C: GroupTypes> Replica<C> {
 
     /// The group's leader, as far as this replica knows.
     pub(crate) fn leader(&self) -> Option<(ReplicaId, ReplicaPlace)> {
-        let (who, place, leads) = self.leader_or_candidate()?;
-        leads.then_some((who, place))
+        let (leader_id, place, leads) = self.leader_or_candidate()?;
+        leads.then_some((leader_id, place))
     }
 
     /// The replica named by the current vote, and whether it leads. That replica is only a candidate if this replica does not
@@ -36,18 +36,18 @@ impl<C: GroupTypes> Replica<C> {
         // Borrow only briefly, because every group is polled ten times a second.
         let metrics = self.raft.server_metrics();
         let metrics = metrics.borrow_watched();
-        let who = metrics.vote.leader_id.node_id;
-        let place = metrics.membership_config.membership().get_node(&who).copied()?;
-        Some((who, place, metrics.vote.committed))
+        let voted_for = metrics.vote.leader_id.node_id;
+        let place = metrics.membership_config.membership().get_node(&voted_for).copied()?;
+        Some((voted_for, place, metrics.vote.committed))
     }
 
     /// Updates the replica's timers. Call it every [`HEARTBEAT_MS`]. openraft checks the election timeout, ten times a second,
     /// only while the replica has not heard from a leader. Returns the action that is due if the replica leads and has followers.
-    pub(crate) fn tick(&self) -> Option<Beat> {
+    pub(crate) fn tick(&self) -> Option<LeaderTick> {
         let followers = self.follower_count();
-        let misses_leader = followers.is_none() && !self.has_recent_leader_contact() && !self.awaits_roll_call();
-        self.raft.runtime_config().tick(misses_leader);
-        (followers? > 0).then(|| self.quiescent_at().map_or(Beat::Heartbeat, Beat::RollCall))
+        let is_leader_silent = followers.is_none() && !self.has_recent_leader_contact() && !self.awaits_roll_call();
+        self.raft.runtime_config().tick(is_leader_silent);
+        (followers? > 0).then(|| self.quiescent_at().map_or(LeaderTick::Heartbeat, LeaderTick::RollCall))
     }
 
     pub(crate) async fn send_heartbeats(&self) {
@@ -64,12 +64,12 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     /// Enables or disables campaigning on election timeout.
-    pub(crate) fn set_campaigns(&self, campaigns: bool) {
-        self.raft.runtime_config().elect(campaigns);
+    pub(crate) fn set_campaigns(&self, is_enabled: bool) {
+        self.raft.runtime_config().elect(is_enabled);
     }
 
     /// Transfers leadership to the fit voter with the longest log, if this replica leads. Does not wait for the result.
-    pub(crate) async fn hand_over(&self, unfit: impl Fn(ReplicaPlace) -> bool + Send) {
+    pub(crate) async fn hand_over(&self, is_unfit: impl Fn(ReplicaPlace) -> bool + Send) {
         let status = self.status();
         if !status.leads {
             return;
@@ -77,15 +77,15 @@ impl<C: GroupTypes> Replica<C> {
         let voters = status
             .members
             .iter()
-            .filter(|(id, place, votes)| votes.new && *id != status.replica && !unfit(*place));
-        let matched = |id: &ReplicaId| {
+            .filter(|(id, place, votes)| votes.new && *id != status.replica && !is_unfit(*place));
+        let matched_index = |id: &ReplicaId| {
             status
                 .matched
                 .iter()
-                .find(|(of, _)| of == id)
+                .find(|(member, _)| member == id)
                 .map_or(0, |(_, index)| *index)
         };
-        if let Some((to, ..)) = voters.max_by_key(|(id, ..)| (matched(id), Reverse(*id))) {
+        if let Some((to, ..)) = voters.max_by_key(|(id, ..)| (matched_index(id), Reverse(*id))) {
             self.end_quiescence();
             // A leader that is already stopping has nothing to transfer.
             let _ = self.raft.trigger().transfer_leader(*to).await;
@@ -98,7 +98,7 @@ impl<C: GroupTypes> Replica<C> {
         if !self.is_caught_up(voter) || !matches!(self.propose(noop).await, ProposalResult::Applied(..)) {
             return false;
         }
-        C::sleep(Duration::from_millis(PROOF_MS)).await;
+        C::sleep(Duration::from_millis(TRANSFER_PROBE_TIMEOUT_MS)).await;
         self.is_caught_up(voter) && self.raft.trigger().transfer_leader(voter).await.is_ok()
     }
 
@@ -107,7 +107,7 @@ impl<C: GroupTypes> Replica<C> {
     fn is_caught_up(&self, voter: ReplicaId) -> bool {
         let status = self.status();
         let has_committed = |id| {
-            let matched = status.matched.iter().find(|(of, _)| *of == id);
+            let matched = status.matched.iter().find(|(member, _)| *member == id);
             matched.is_some_and(|(_, index)| *index >= status.committed_index)
         };
         status.leads && has_committed(voter) && has_committed(self.id())

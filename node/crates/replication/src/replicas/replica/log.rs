@@ -10,7 +10,7 @@ use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
 
 use super::{Replica, index_of};
-use crate::limits::SNAPSHOT_STEP_MS;
+use crate::limits::SNAPSHOT_STEP_TIMEOUT_MS;
 use crate::raft::durably;
 use crate::types::{GroupTypes, InstantOf};
 
@@ -19,14 +19,17 @@ const LAST_BOOTSTRAP_INDEX: u64 = 1;
 
 /// When a replica was last checked for bodies to remove, and whether it had any such bodies.
 pub(super) struct FreeCheck<C: GroupTypes> {
-    at: InstantOf<C>,
+    checked_at: InstantOf<C>,
     found_any: bool,
 }
 
 impl<C: GroupTypes> Default for FreeCheck<C> {
     fn default() -> Self {
-        let at = C::now();
-        Self { at, found_any: false }
+        let now = C::now();
+        Self {
+            checked_at: now,
+            found_any: false,
+        }
     }
 }
 
@@ -35,7 +38,7 @@ impl<C: GroupTypes> Replica<C> {
     /// `is_filling` says that the shelf is filling up, their disk space is reclaimed immediately.
     pub(crate) async fn free_bodies(&self, upto: LogIndex, pause_ms: u64, is_filling: bool) {
         let pause = Duration::from_millis(pause_ms);
-        let is_due = |freed: &FreeCheck<C>| freed.found_any || freed.at.elapsed() >= pause;
+        let is_due = |last_check: &FreeCheck<C>| last_check.found_any || last_check.checked_at.elapsed() >= pause;
         if !is_due(&self.last_free_check()) {
             return;
         }
@@ -43,27 +46,33 @@ impl<C: GroupTypes> Replica<C> {
         let shelf = store.shelf().clone();
         let task_handle = store.clone();
         let check = move || Ok((task_handle.has_freed_blobs(upto)?, task_handle.bounds()?.purged));
-        let Ok((has_some, purged)) = shelf.run_io(check).await else {
+        let Ok((has_freed_bodies, purged)) = shelf.run_io(check).await else {
             return;
         };
-        let (at, any) = (C::now(), has_some);
-        let before = std::mem::replace(&mut *self.last_free_check(), FreeCheck { at, found_any: any });
+        let (now, has_any) = (C::now(), has_freed_bodies);
+        let previous_check = std::mem::replace(
+            &mut *self.last_free_check(),
+            FreeCheck {
+                checked_at: now,
+                found_any: has_any,
+            },
+        );
         match purged {
-            _ if !has_some => {
-                if before.found_any && is_filling {
+            _ if !has_freed_bodies => {
+                if previous_check.found_any && is_filling {
                     let task_handle = shelf.clone();
                     // A reclaim that another replica has just run may predate the removal of these bodies.
                     let is_too_soon = shelf
                         .run_io(move || task_handle.reclaim())
                         .await
-                        .is_ok_and(|done| !done);
+                        .is_ok_and(|has_reclaimed| !has_reclaimed);
                     self.last_free_check().found_any = is_too_soon;
                 }
             }
             // One purge removes a limited number of bodies.
             Some((index, marker)) if index >= upto => {
                 // The next check finds any bodies that remain.
-                let _ = durably(&store, |done| store.purge(index, marker, done)).await;
+                let _ = durably(&store, |has_reclaimed| store.purge(index, marker, has_reclaimed)).await;
             }
             _ => self.purge(upto.0).await,
         }
@@ -90,14 +99,14 @@ impl<C: GroupTypes> Replica<C> {
 
     /// Purges the log up to `upto`, which must be applied.
     pub(crate) async fn purge(&self, upto: u64) {
-        let (metrics, grown) = (self.metrics(), self.appended_bytes());
+        let (metrics, log_bytes) = (self.metrics(), self.appended_bytes());
         let (purged, applied) = (index_of(&metrics.purged), index_of(&metrics.last_applied));
         if upto > purged && self.snapshot_and_purge(upto).await {
-            let purged_bytes = estimate_purged_bytes(grown, purged..applied, upto);
-            let less = |grown: u64| Some(grown.saturating_sub(purged_bytes));
+            let purged_bytes = estimate_purged_bytes(log_bytes, purged..applied, upto);
+            let subtract_purged = |log_bytes: u64| Some(log_bytes.saturating_sub(purged_bytes));
             let _ = self
                 .appended_bytes
-                .fetch_update(Ordering::Relaxed, Ordering::Relaxed, less);
+                .fetch_update(Ordering::Relaxed, Ordering::Relaxed, subtract_purged);
         }
     }
 
@@ -116,18 +125,18 @@ impl<C: GroupTypes> Replica<C> {
         if self.raft.trigger().snapshot().await.is_err() {
             return false;
         }
-        let wait = self.raft.wait(Some(Duration::from_millis(SNAPSHOT_STEP_MS)));
-        let built = wait
+        let wait = self.raft.wait(Some(Duration::from_millis(SNAPSHOT_STEP_TIMEOUT_MS)));
+        let snapshot_result = wait
             .metrics(|metrics| index_of(&metrics.snapshot) >= upto, "snapshot for a purge")
             .await;
-        built.is_ok() && self.raft.trigger().purge_log(upto).await.is_ok()
+        snapshot_result.is_ok() && self.raft.trigger().purge_log(upto).await.is_ok()
     }
 }
 
 /// Estimates the bytes that a purge removes, assuming entries of equal size. The remainder still counts towards the limits.
 fn estimate_purged_bytes(bytes: u64, log: Range<u64>, upto: u64) -> u64 {
-    let [purged, all] = [upto, log.end.max(upto)].map(|end| u128::from(end.saturating_sub(log.start)));
-    u64::try_from(u128::from(bytes) * purged / all.max(1)).unwrap_or(bytes)
+    let [purged, total] = [upto, log.end.max(upto)].map(|end| u128::from(end.saturating_sub(log.start)));
+    u64::try_from(u128::from(bytes) * purged / total.max(1)).unwrap_or(bytes)
 }
 
 #[cfg(test)]

@@ -38,7 +38,7 @@ use self::quiescence::Quiescence;
 use super::{ReplicaSpec, StartError};
 use crate::limits::{
     ADMIT_QUEUED_BYTES_MAX, ELECTION_TIMEOUT_MS_MAX, ELECTION_TIMEOUT_MS_MIN, HEARTBEAT_MS, REPLICATE_ENTRIES_MAX,
-    SNAPSHOT_STEP_MS,
+    SNAPSHOT_STEP_TIMEOUT_MS,
 };
 use crate::raft::commit_index::CommitTracker;
 use crate::raft::feed::FeedHub;
@@ -51,7 +51,7 @@ use crate::types::{
     GroupTypes, InstantOf, LogCommand, LogId, ReplicaPlace, RequestOutcome, StoredMembership, votes_of,
 };
 
-pub(super) use self::leading::Beat;
+pub(super) use self::leading::LeaderTick;
 
 fn config(group: GroupId) -> Config {
     Config {
@@ -60,7 +60,7 @@ fn config(group: GroupId) -> Config {
         election_timeout_min: ELECTION_TIMEOUT_MS_MIN,
         election_timeout_max: ELECTION_TIMEOUT_MS_MAX,
         max_payload_entries: REPLICATE_ENTRIES_MAX,
-        install_snapshot_timeout: SNAPSHOT_STEP_MS,
+        install_snapshot_timeout: SNAPSHOT_STEP_TIMEOUT_MS,
         // The state is as durable as the log, so a snapshot is just a view, built before a purge.
         snapshot_policy: SnapshotPolicy::Never,
         // Building a snapshot purges nothing. `retention` decides that.
@@ -114,7 +114,7 @@ pub(crate) enum ProposalResult {
 }
 
 /// The members of a group, each with its location and the configurations in which it votes.
-pub(crate) type Roster = Vec<(ReplicaId, ReplicaPlace, Votes)>;
+pub(crate) type MemberList = Vec<(ReplicaId, ReplicaPlace, Votes)>;
 
 /// The services that a replica needs from its node.
 pub(super) struct ReplicaContext {
@@ -122,7 +122,7 @@ pub(super) struct ReplicaContext {
     pub(super) blobs: Arc<dyn BlobSource>,
     pub(super) transport: Arc<dyn ReplicaTransport>,
     /// Records other replicas' acknowledgements.
-    pub(super) seen: Arc<SeenTable>,
+    pub(super) seen_table: Arc<SeenTable>,
 }
 
 /// A running replica: an openraft instance and its state machine.
@@ -133,7 +133,7 @@ pub(crate) struct Replica<C: GroupTypes> {
     appended_bytes: Arc<AtomicU64>,
     last_free_check: Mutex<FreeCheck<C>>,
     /// The entry at which the group's members are being compared, and the members in that comparison.
-    comparing: Mutex<Option<(LogIndex, Roster)>>,
+    running_comparison: Mutex<Option<(LogIndex, MemberList)>>,
     /// When a leader's message was last accepted.
     last_leader_contact: Mutex<Option<InstantOf<C>>>,
     commit_tracker: Mutex<CommitTracker>,
@@ -144,28 +144,30 @@ impl<C: GroupTypes> Replica<C> {
     pub(super) async fn start(spec: ReplicaSpec, context: ReplicaContext) -> Result<Self, StartError> {
         let ReplicaSpec { store, place, app } = spec;
         let (group, id) = (store.group(), store.id());
-        let refused = |cause: String| StartError::Raft {
+        let raft_error = |cause: String| StartError::Raft {
             replica: id,
             group,
             cause,
         };
-        let (for_machine, feeds) = (store.clone(), Arc::new(FeedHub::default()));
-        let opening = store.shelf().run_io(move || Machine::open(for_machine, app, feeds));
-        let machine = opening.await?;
-        let grown = Arc::new(AtomicU64::new(0));
-        let log = LogStore::new(store, context.blobs, grown.clone());
-        let config = config(group).validate().map_err(|error| refused(error.to_string()))?;
-        let peers = PeerFactory::<C>::new(context.transport, context.seen, log.clone());
+        let (machine_store, feeds) = (store.clone(), Arc::new(FeedHub::default()));
+        let open_future = store.shelf().run_io(move || Machine::open(machine_store, app, feeds));
+        let machine = open_future.await?;
+        let log_bytes = Arc::new(AtomicU64::new(0));
+        let log = LogStore::new(store, context.blobs, log_bytes.clone());
+        let config = config(group)
+            .validate()
+            .map_err(|error| raft_error(error.to_string()))?;
+        let peers = PeerFactory::<C>::new(context.transport, context.seen_table, log.clone());
         let raft = Raft::build(id, Arc::new(config), peers, log, machine.clone()).await;
-        let raft = raft.map_err(|error| refused(error.to_string()))?;
+        let raft = raft.map_err(|error| raft_error(error.to_string()))?;
         raft.run();
         Ok(Self {
             raft,
             machine,
             place,
-            appended_bytes: grown,
+            appended_bytes: log_bytes,
             last_free_check: Mutex::default(),
-            comparing: Mutex::default(),
+            running_comparison: Mutex::default(),
             last_leader_contact: Mutex::default(),
             commit_tracker: Mutex::default(),
             quiescence: Mutex::default(),
@@ -189,8 +191,8 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     /// The running comparison of the group's members, if this replica has started one as leader.
-    pub(crate) fn comparing(&self) -> MutexGuard<'_, Option<(LogIndex, Roster)>> {
-        self.comparing.lock().unwrap_or_else(PoisonError::into_inner)
+    pub(crate) fn running_comparison(&self) -> MutexGuard<'_, Option<(LogIndex, MemberList)>> {
+        self.running_comparison.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub(crate) fn feeds(&self) -> &FeedHub {
@@ -221,22 +223,22 @@ impl<C: GroupTypes> Replica<C> {
         &self,
         change: ChangeMembers<ReplicaId, ReplicaPlace>,
         retain: bool,
-        based_on: Option<LogId>,
+        base_log_id: Option<LogId>,
     ) -> Result<(), String> {
-        let unchanged = Precondition::LastMembershipLogId {
-            last_membership_log_id: based_on,
+        let precondition = Precondition::LastMembershipLogId {
+            last_membership_log_id: base_log_id,
         };
         self.wake().await;
-        let changed = self.raft.change_membership_if(change, retain, [unchanged]).await;
-        changed.map(drop).map_err(|error| error.to_string())
+        let change_result = self.raft.change_membership_if(change, retain, [precondition]).await;
+        change_result.map(drop).map_err(|error| error.to_string())
     }
 
     /// Proposes an entry at which every replica computes a digest of its state, and returns its index.
     pub(crate) async fn append_check(&self, command: LogCommand) -> Result<LogIndex, String> {
         self.wake().await;
-        let written = self.raft.client_write(command).await;
-        written
-            .map(|written| LogIndex(written.log_id.index))
+        let write_result = self.raft.client_write(command).await;
+        write_result
+            .map(|write_result| LogIndex(write_result.log_id.index))
             .map_err(|error| error.to_string())
     }
 
@@ -246,7 +248,7 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     /// Members with their locations and whether they vote; empty before the group is initialised.
-    pub(crate) fn members(&self) -> Roster {
+    pub(crate) fn members(&self) -> MemberList {
         members_of(&self.membership())
     }
 
@@ -324,7 +326,7 @@ fn index_of(id: &Option<LogId>) -> u64 {
     id.as_ref().map_or(0, |id| id.index)
 }
 
-pub(crate) fn members_of(stored: &StoredMembership) -> Roster {
+pub(crate) fn members_of(stored: &StoredMembership) -> MemberList {
     let membership = stored.membership();
     let members = membership.nodes();
     members

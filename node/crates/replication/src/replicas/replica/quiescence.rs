@@ -23,7 +23,8 @@ use openraft::{Instant, ReadPolicy};
 
 use super::Replica;
 use crate::limits::{
-    ELECTION_TIMEOUT_MS_MAX, ELECTION_TIMEOUT_MS_MIN, LEADER_MISSED_MS, REST_AFTER_BEATS, REST_BEATS_MAX, ROLL_CALL_MS,
+    ELECTION_TIMEOUT_MS_MAX, ELECTION_TIMEOUT_MS_MIN, LEADER_SILENCE_TIMEOUT_MS, QUIESCE_DELAY_HEARTBEATS,
+    QUIESCENT_HEARTBEATS_MAX, ROLL_CALL_TIMEOUT_MS,
 };
 use crate::types::{GroupTypes, LogId, Vote};
 
@@ -31,28 +32,31 @@ use crate::types::{GroupTypes, LogId, Vote};
 #[derive(Default)]
 pub(super) struct Quiescence {
     /// On a leader: the end of the log, if all members had the whole log at the last tick.
-    settled: Option<LogId>,
+    fully_replicated: Option<LogId>,
     /// The number of ticks for which `fully_replicated` has been unchanged.
-    beats: u32,
+    idle_ticks: u32,
     /// The number of further ticks during which a write must wake the group.
-    wake_beats_left: u8,
+    wake_ticks_left: u8,
     /// On a follower: the leader, if its last message was a roll call.
     pub(super) roll_call_leader: Option<Vote>,
     /// On a follower: the last leader whose lease was ended by a transfer.
-    pub(super) transferred: Option<Vote>,
+    pub(super) transferred_leader: Option<Vote>,
 }
 
 impl Quiescence {
     /// Counts a leader's heartbeat tick. Returns the end of the log if the group is quiescent.
-    fn beat(&mut self, settled: Option<LogId>, has_quorum: bool) -> Option<LogId> {
-        self.beats += 1;
-        let has_changed = std::mem::replace(&mut self.settled, settled) != settled;
-        if has_changed || self.beats > REST_BEATS_MAX || (self.beats == REST_AFTER_BEATS && !has_quorum) {
-            self.beats = 0;
+    fn tick(&mut self, log_end: Option<LogId>, has_quorum: bool) -> Option<LogId> {
+        self.idle_ticks += 1;
+        let has_changed = std::mem::replace(&mut self.fully_replicated, log_end) != log_end;
+        if has_changed
+            || self.idle_ticks > QUIESCENT_HEARTBEATS_MAX
+            || (self.idle_ticks == QUIESCE_DELAY_HEARTBEATS && !has_quorum)
+        {
+            self.idle_ticks = 0;
         }
-        let quiescent_at = settled.filter(|_| self.beats >= REST_AFTER_BEATS);
+        let quiescent_at = log_end.filter(|_| self.idle_ticks >= QUIESCE_DELAY_HEARTBEATS);
         // The first heartbeat after quiescence is answered by the time that the second is sent.
-        self.wake_beats_left = quiescent_at.map_or(self.wake_beats_left.saturating_sub(1), |_| 2);
+        self.wake_ticks_left = quiescent_at.map_or(self.wake_ticks_left.saturating_sub(1), |_| 2);
         quiescent_at
     }
 }
@@ -66,31 +70,32 @@ impl<C: GroupTypes> Replica<C> {
     pub(super) fn quiescent_at(&self) -> Option<LogId> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
-        let settled = metrics.last_applied.filter(|last| {
+        let log_end = metrics.last_applied.filter(|last| {
             let mut members = metrics.replication.iter().flatten();
             self.machine.level() >= Level::SHARED_FRAMES
                 && (last.leader_id, Some(last.index)) == (metrics.vote.leader_id, metrics.last_log_index)
                 && members.all(|(_, matched)| *matched == Some(*last))
         });
-        let answered = metrics.last_quorum_acked.as_ref();
-        let has_quorum = answered.is_some_and(|at| at.elapsed() < Duration::from_millis(LEADER_MISSED_MS));
-        self.quiescence().beat(settled, has_quorum)
+        let last_quorum_ack = metrics.last_quorum_acked.as_ref();
+        let has_quorum = last_quorum_ack
+            .is_some_and(|acked_at| acked_at.elapsed() < Duration::from_millis(LEADER_SILENCE_TIMEOUT_MS));
+        self.quiescence().tick(log_end, has_quorum)
     }
 
     /// Resumes heartbeats at the next tick.
     pub(crate) fn end_quiescence(&self) {
-        self.quiescence().beats = 0;
+        self.quiescence().idle_ticks = 0;
     }
 
     /// Ends quiescence and waits briefly for a majority to answer. Without a majority, openraft refuses the following write.
     pub(super) async fn wake(&self) {
         self.end_quiescence();
-        if self.quiescence().wake_beats_left == 0 {
+        if self.quiescence().wake_ticks_left == 0 {
             return;
         }
         let heartbeats = Box::pin(self.raft.get_read_linearizer(ReadPolicy::ReadIndex));
-        if let Ok(Ok(_)) = C::timeout(Duration::from_millis(ROLL_CALL_MS), heartbeats).await {
-            self.quiescence().wake_beats_left = 0;
+        if let Ok(Ok(_)) = C::timeout(Duration::from_millis(ROLL_CALL_TIMEOUT_MS), heartbeats).await {
+            self.quiescence().wake_ticks_left = 0;
         }
     }
 
@@ -112,21 +117,21 @@ impl<C: GroupTypes> Replica<C> {
     /// heartbeat.
     pub(super) fn awaits_roll_call(&self) -> bool {
         let Quiescence {
-            roll_call_leader: called_by,
-            transferred,
+            roll_call_leader: caller_vote,
+            transferred_leader: transferred,
             ..
         } = *self.quiescence();
-        let lease_ms = if transferred == called_by {
+        let lease_ms = if transferred == caller_vote {
             0
         } else {
             ELECTION_TIMEOUT_MS_MAX
         };
         let lease_and_timeout = Duration::from_millis(lease_ms + ELECTION_TIMEOUT_MS_MIN);
-        called_by.is_some()
-            && called_by == self.last_vote()
+        caller_vote.is_some()
+            && caller_vote == self.last_vote()
             && self
                 .last_leader_contact()
-                .is_some_and(|at| at.elapsed() < lease_and_timeout)
+                .is_some_and(|contact_at| contact_at.elapsed() < lease_and_timeout)
     }
 }
 
@@ -136,26 +141,33 @@ mod tests {
 
     use super::*;
 
-    fn at(index: u64) -> Option<LogId> {
+    fn log_id_at(index: u64) -> Option<LogId> {
         Some(LogId::new(Vote::new_committed(1, ReplicaId(1)).leader_id, index))
     }
 
     #[test]
     fn idle_group_becomes_quiescent_for_a_bounded_time() {
-        let mut rest = Quiescence::default();
-        let beats = 0..=REST_BEATS_MAX + 1;
-        let resting = beats.filter(|beat| rest.beat(at(7), *beat <= REST_AFTER_BEATS).is_some());
-        assert!(resting.eq(REST_AFTER_BEATS..=REST_BEATS_MAX));
+        let mut quiescence = Quiescence::default();
+        let beats = 0..=QUIESCENT_HEARTBEATS_MAX + 1;
+        let quiescent_ticks = beats.filter(|beat| {
+            quiescence
+                .tick(log_id_at(7), *beat <= QUIESCE_DELAY_HEARTBEATS)
+                .is_some()
+        });
+        assert!(quiescent_ticks.eq(QUIESCE_DELAY_HEARTBEATS..=QUIESCENT_HEARTBEATS_MAX));
     }
 
     #[test]
     fn leader_with_writes_or_without_quorum_is_never_quiescent() {
-        let mut rest = Quiescence::default();
-        assert!((0..20).all(|index| rest.beat(at(index), true).is_none()));
+        let mut quiescence = Quiescence::default();
+        assert!((0..20).all(|index| quiescence.tick(log_id_at(index), true).is_none()));
         assert!(
-            (0..20).all(|_| rest.beat(None, true).is_none()),
+            (0..20).all(|_| quiescence.tick(None, true).is_none()),
             "a member lacks entries"
         );
-        assert!((0..20).all(|_| rest.beat(at(7), false).is_none()), "it is handing over");
+        assert!(
+            (0..20).all(|_| quiescence.tick(log_id_at(7), false).is_none()),
+            "it is handing over"
+        );
     }
 }

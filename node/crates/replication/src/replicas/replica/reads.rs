@@ -98,35 +98,47 @@ mod tests {
     fn leader_is_confirmed_by_a_majority_without_later_votes() {
         let [one, two, three, four, five] = [1, 2, 3, 4, 5].map(ReplicaId);
         let vote = Vote::new_committed(7, one);
-        let (own, earlier) = (
+        let (own_entry, earlier_entry) = (
             LogId::new(vote.leader_id, 9),
             LogId::new(Vote::new_committed(6, one).leader_id, 8),
         );
-        let voters = |of: &[&[ReplicaId]]| {
-            let configs = of.iter().map(|voters| voters.iter().copied().collect()).collect();
+        let voters = |voter_sets: &[&[ReplicaId]]| {
+            let configs = voter_sets
+                .iter()
+                .map(|voters| voters.iter().copied().collect())
+                .collect();
             Membership::new_with_defaults(configs, [])
         };
-        let three_of_them = voters(&[&[one, two, three]]);
-        assert!(is_confirmed(&vote, &own, &three_of_them, &[(two, vote)]));
-        assert!(!is_confirmed(&vote, &own, &three_of_them, &[(one, vote)]), "alone");
-        assert!(!is_confirmed(&vote, &own, &three_of_them, &[(four, vote)]), "no voter");
+        let three_voters = voters(&[&[one, two, three]]);
+        assert!(is_confirmed(&vote, &own_entry, &three_voters, &[(two, vote)]));
+        assert!(!is_confirmed(&vote, &own_entry, &three_voters, &[(one, vote)]), "alone");
         assert!(
-            !is_confirmed(&vote, &earlier, &three_of_them, &[(two, vote)]),
+            !is_confirmed(&vote, &own_entry, &three_voters, &[(four, vote)]),
+            "no voter"
+        );
+        assert!(
+            !is_confirmed(&vote, &earlier_entry, &three_voters, &[(two, vote)]),
             "nothing of its own is committed"
         );
         for other in [Vote::new(8, three), Vote::new_committed(8, three), Vote::new(7, two)] {
-            assert!(!is_confirmed(&vote, &own, &three_of_them, &[(two, other)]), "{other}");
+            assert!(
+                !is_confirmed(&vote, &own_entry, &three_voters, &[(two, other)]),
+                "{other}"
+            );
         }
-        let (alone, joint) = (voters(&[&[one]]), voters(&[&[one], &[one, two]]));
+        let (single_voter, joint) = (voters(&[&[one]]), voters(&[&[one], &[one, two]]));
         let is_alone = |applied, membership| is_sole_voter(&vote, Some(vote), applied, membership);
-        assert!(is_alone(Some(&own), &alone));
-        assert!(!is_alone(Some(&earlier), &alone), "it has just been elected");
-        assert!(!is_alone(None, &alone));
-        assert!(!is_alone(Some(&own), &joint) && !is_alone(Some(&own), &three_of_them));
-        let voted_for_another = super::is_sole_voter(&vote, Some(Vote::new(8, two)), Some(&own), &alone);
+        assert!(is_alone(Some(&own_entry), &single_voter));
+        assert!(
+            !is_alone(Some(&earlier_entry), &single_voter),
+            "it has just been elected"
+        );
+        assert!(!is_alone(None, &single_voter));
+        assert!(!is_alone(Some(&own_entry), &joint) && !is_alone(Some(&own_entry), &three_voters));
+        let voted_for_another = super::is_sole_voter(&vote, Some(Vote::new(8, two)), Some(&own_entry), &single_voter);
         assert!(!voted_for_another);
         let joint = voters(&[&[one, two, three], &[one, four, five]]);
-        assert!(!is_confirmed(&vote, &own, &joint, &[(two, vote)]));
-        assert!(is_confirmed(&vote, &own, &joint, &[(two, vote), (five, vote)]));
+        assert!(!is_confirmed(&vote, &own_entry, &joint, &[(two, vote)]));
+        assert!(is_confirmed(&vote, &own_entry, &joint, &[(two, vote), (five, vote)]));
     }
 }

@@ -43,10 +43,10 @@ pub(crate) fn node_id(number: u8) -> NodeId {
 }
 
 /// Waits until `condition` returns true.
-pub(crate) async fn eventually(what: &str, holds: impl Fn() -> bool) {
+pub(crate) async fn eventually(description: &str, condition: impl Fn() -> bool) {
     let start = Instant::now();
-    while !holds() {
-        assert!(start.elapsed() < LONG_TIMEOUT, "it never came that {what}");
+    while !condition() {
+        assert!(start.elapsed() < LONG_TIMEOUT, "it never came that {description}");
         tokio::time::sleep(Duration::from_millis(2)).await;
     }
 }
@@ -135,18 +135,18 @@ impl Authority {
 
 /// A handler whose behavior is selected by the first byte of the request.
 struct ScriptedHandler {
-    seen: Seen,
+    seen: HandledNumbers,
     arrived: watch::Sender<usize>,
     running: Arc<AtomicUsize>,
     releases: Semaphore,
 }
 
 /// Numbers of requests that a handler has seen.
-pub(crate) type Seen = Arc<Mutex<HashSet<u32>>>;
+pub(crate) type HandledNumbers = Arc<Mutex<HashSet<u32>>>;
 
-struct Running(Arc<AtomicUsize>);
+struct RunningGuard(Arc<AtomicUsize>);
 
-impl Drop for Running {
+impl Drop for RunningGuard {
     fn drop(&mut self) {
         self.0.fetch_sub(1, Ordering::SeqCst);
     }
@@ -155,7 +155,7 @@ impl Drop for Running {
 impl Handler for ScriptedHandler {
     fn handle(&self, from: NodeId, request: Bytes) -> BoxFuture<'_, Bytes> {
         self.running.fetch_add(1, Ordering::SeqCst);
-        let running = Running(self.running.clone());
+        let running = RunningGuard(self.running.clone());
         Box::pin(async move {
             let _running = running;
             self.arrived.send_modify(|count| *count += 1);
@@ -197,16 +197,21 @@ impl Node {
         Self::with_timeouts(ca, number, LONG_TIMEOUTS)
     }
 
-    pub(crate) fn with_timeouts(ca: &Authority, number: u8, waits: QuicTimeouts) -> Self {
-        Self::at(ANY_PORT, number, &ca.credentials(&[number]), (ca, ca), waits).expect("a free port")
+    pub(crate) fn with_timeouts(ca: &Authority, number: u8, timeouts: QuicTimeouts) -> Self {
+        Self::bind_at(ANY_PORT, number, &ca.credentials(&[number]), (ca, ca), timeouts).expect("a free port")
     }
 
     /// A node that trusts servers signed by `server_ca` and accepts clients signed by `client_ca`.
-    pub(crate) fn with(number: u8, credentials: Credentials, calls: &Authority, lets_in: &Authority) -> Self {
-        Self::at(ANY_PORT, number, &credentials, (calls, lets_in), LONG_TIMEOUTS).expect("a free port")
+    pub(crate) fn with_credentials(
+        number: u8,
+        credentials: Credentials,
+        server_ca: &Authority,
+        client_ca: &Authority,
+    ) -> Self {
+        Self::bind_at(ANY_PORT, number, &credentials, (server_ca, client_ca), LONG_TIMEOUTS).expect("a free port")
     }
 
-    fn at(
+    fn bind_at(
         bind: SocketAddr,
         number: u8,
         credentials: &Credentials,
@@ -214,7 +219,7 @@ impl Node {
         waits: QuicTimeouts,
     ) -> Option<Self> {
         let handler = Arc::new(ScriptedHandler {
-            seen: Seen::default(),
+            seen: HandledNumbers::default(),
             arrived: watch::channel(0).0,
             running: Arc::default(),
             releases: Semaphore::new(0),
@@ -254,7 +259,7 @@ impl Node {
     }
 
     /// The number of requests that have reached the handler.
-    pub(crate) fn arrived(&self) -> usize {
+    pub(crate) fn request_count(&self) -> usize {
         *self.handler.arrived.borrow()
     }
 
@@ -265,12 +270,12 @@ impl Node {
     }
 
     /// Numbers of the requests that the handler has seen.
-    pub(crate) fn seen(&self) -> Seen {
+    pub(crate) fn handled_numbers(&self) -> HandledNumbers {
         self.handler.seen.clone()
     }
 
     /// Requests that the handler is working on.
-    pub(crate) fn running(&self) -> usize {
+    pub(crate) fn running_count(&self) -> usize {
         self.handler.running.load(Ordering::SeqCst)
     }
 
@@ -294,9 +299,10 @@ impl KillableNode {
             .enable_all()
             .build()
             .expect("a runtime");
-        let inside = runtime.enter();
-        let node = Node::at(bind, number, &ca.credentials(&[number]), (ca, ca), LONG_TIMEOUTS).expect("a free port");
-        drop(inside);
+        let runtime_guard = runtime.enter();
+        let node =
+            Node::bind_at(bind, number, &ca.credentials(&[number]), (ca, ca), LONG_TIMEOUTS).expect("a free port");
+        drop(runtime_guard);
         Self { node, runtime }
     }
 
@@ -361,7 +367,7 @@ pub(crate) async fn stall_handshakes(ca: &Authority, to: &Node) {
     const RETRY_PACKET: u8 = 0b1011_0000;
     let relay = tokio::net::UdpSocket::bind("127.0.0.77:0").await.expect("a port");
     let endpoint = Endpoint::client(ANY_PORT).expect("a port");
-    let (caller, called) = (endpoint.local_addr().expect("bound"), to.transport.local_addr());
+    let (caller, callee) = (endpoint.local_addr().expect("bound"), to.transport.local_addr());
     let (config, name) = (raw_config(ca, 9, b"holdfast-vote/2"), server_name(node_id(to.number)));
     let connect = |_| endpoint.connect_with(config.clone(), relay.local_addr().expect("bound"), &name);
     let _attempts: Vec<_> = (0..2 * HANDSHAKES_MAX).map(connect).collect();
@@ -371,7 +377,7 @@ pub(crate) async fn stall_handshakes(ca: &Authority, to: &Node) {
         loop {
             let (len, from) = relay.recv_from(&mut packet).await.expect("a packet");
             if from == caller || packet[0] & RETRY_PACKET == RETRY_PACKET {
-                let target = if from == caller { called } else { caller };
+                let target = if from == caller { callee } else { caller };
                 relay.send_to(&packet[..len], target).await.expect("it is sent");
             }
         }

@@ -41,10 +41,10 @@ async fn store_undeliverable_mail(context: &DeliveryContext, number: u64, mut ou
         is_failover: false,
         recipients_max: 100,
     };
-    let (claim, rows) = queue.claim(claim, &mut queue.follow().await.unwrap()).await.unwrap();
+    let (claim, rows) = queue.claim(claim, &mut queue.subscribe().await.unwrap()).await.unwrap();
     let (name, places) = (
-        rows[0].name,
-        Vec::from_iter(rows[0].row.waiting().map(|(place, _)| place)),
+        rows[0].id,
+        Vec::from_iter(rows[0].row.pending_recipients().map(|(place, _)| place)),
     );
     let result = |&recipient: &u16| RecipientResult {
         recipient,
@@ -57,7 +57,7 @@ async fn store_undeliverable_mail(context: &DeliveryContext, number: u64, mut ou
         },
     };
     let mut settlement = Settlement {
-        name,
+        id: name,
         claim,
         node: Some(N1),
         completed_dsns: Vec::new(),
@@ -67,7 +67,10 @@ async fn store_undeliverable_mail(context: &DeliveryContext, number: u64, mut ou
     queue.settle(vec![settlement.clone()]).await.unwrap();
     assert!(
         queue
-            .retain_undeliverable(RecipientSelection { name, indexes: places })
+            .retain_undeliverable(RecipientSelection {
+                id: name,
+                indexes: places
+            })
             .await
             .unwrap()
     );
@@ -137,9 +140,9 @@ async fn undeliverable_is_released_to_an_account_and_kept_on_bad_address() {
     let node = node_at_forwarding_level(1).await;
     let context = &node.services.delivery;
     store_undeliverable(context, 1, &["x@a.org", "y@a.org"]).await;
-    for wrong in ["nobody@demo.test", "root@localhost", "user1"] {
-        let refused = change(context, QueueAction::Release, undeliverable_filter(), Some(wrong)).await;
-        assert_eq!(refused.unwrap_err().kind(), FailureKind::Refused, "{wrong}");
+    for bad_address in ["nobody@demo.test", "root@localhost", "user1"] {
+        let refused = change(context, QueueAction::Release, undeliverable_filter(), Some(bad_address)).await;
+        assert_eq!(refused.unwrap_err().kind(), FailureKind::Refused, "{bad_address}");
     }
     for recipient in ["x@a.org", "y@a.org"] {
         let recipient = Some(recipient.to_owned());
@@ -213,8 +216,8 @@ async fn size_limit_drops_oldest_and_wrong_clock_drops_nothing() {
     let after = async |change| {
         let changes = vec![change];
         context.directory.change(SetPolicy { changes }).await.unwrap();
-        let early = expire(context, u64::MAX).await;
-        (early, queue.undeliverable(None).await.unwrap())
+        let expired = expire(context, u64::MAX).await;
+        (expired, queue.undeliverable(None).await.unwrap())
     };
     assert_eq!(
         after(PolicyChange::UndeliverableBytes(total.bytes)).await,
@@ -232,10 +235,10 @@ async fn size_limit_drops_oldest_and_wrong_clock_drops_nothing() {
 async fn a_flood_or_a_large_message_does_not_remove_the_mail_of_another_address() {
     let node = node_at_forwarding_level(0).await;
     let (context, queue) = (&node.services.delivery, node.services.delivery.store.outbound(ONE));
-    let mut of_bob = forwarded(&["bob@a.org"]);
-    of_bob.envelope.originator = Originator::Forwarding("bob@test.example".to_owned());
-    let mut large = of_bob.clone();
-    store_undeliverable_mail(context, 1, of_bob).await;
+    let mut bobs_mail = forwarded(&["bob@a.org"]);
+    bobs_mail.envelope.originator = Originator::Forwarding("bob@test.example".to_owned());
+    let mut large = bobs_mail.clone();
+    store_undeliverable_mail(context, 1, bobs_mail).await;
     for number in 2..=5 {
         // At a catch-all address, each message has a different originator.
         let mut spam = forwarded(&["x@a.org"]);
@@ -243,12 +246,12 @@ async fn a_flood_or_a_large_message_does_not_remove_the_mail_of_another_address(
         store_undeliverable_mail(context, number, spam).await;
     }
     let all = queue.undeliverable(None).await.unwrap();
-    let staying = [0, 3, 4].map(|at| all[at].clone());
-    let bytes: u64 = staying.iter().map(|entry| entry.message.bytes).sum();
+    let retained = [0, 3, 4].map(|at| all[at].clone());
+    let bytes: u64 = retained.iter().map(|entry| entry.message.bytes).sum();
     large.envelope.prefix = vec![b'x'; usize::try_from(bytes).unwrap()];
     store_undeliverable_mail(context, 6, large).await;
     let changes = vec![PolicyChange::UndeliverableBytes(bytes)];
     context.directory.change(SetPolicy { changes }).await.unwrap();
     assert_eq!(expire(context, now_ms()).await, 3);
-    assert_eq!(queue.undeliverable(None).await.unwrap(), staying);
+    assert_eq!(queue.undeliverable(None).await.unwrap(), retained);
 }

@@ -6,12 +6,12 @@ use super::*;
 
 #[tokio::test]
 async fn unauthenticated_sender_gets_one_dsn_a_day() {
-    for (hello, protocol, each_day) in [
+    for (hello, protocol, dsns_per_day) in [
         ("pc", "ESMTPS", 1),
         ("x by y with ESMTPA", "LMTP", 1),
         ("by", "ESMTPSA", 3),
     ] {
-        let (world, _) = with_names().await;
+        let (world, _) = world_with_addresses().await;
         let received = Received {
             hello,
             peer: Some([192, 0, 2, 7].into()),
@@ -28,7 +28,7 @@ async fn unauthenticated_sender_gets_one_dsn_a_day() {
                 enqueue_with(&world, &format!("bob+{number}@a.org"), AccountId(99), &prefix, None);
             }
             world.drain_queues().await;
-            assert_eq!(world.count(1).await, day * each_day, "{protocol}");
+            assert_eq!(world.message_count(1).await, day * dsns_per_day, "{protocol}");
             world.advance_clock(Duration::from_hours(24));
         }
     }

@@ -12,18 +12,18 @@ async fn queued_delivery_keeps_its_dsn_parameters() {
         (true, false, false, None),
         (false, true, false, Some("failed")),
     ] {
-        let (world, _) = with_names().await;
-        let mut asked = RequestedDsn::default();
-        asked.message.envelope_id = Some("e1".to_owned());
-        asked.recipient.notify = Some(Notify {
+        let (world, _) = world_with_addresses().await;
+        let mut requested = RequestedDsn::default();
+        requested.message.envelope_id = Some("e1".to_owned());
+        requested.recipient.notify = Some(Notify {
             success,
             failure,
             delay: false,
         });
         let account = if arrives { world.accounts[0].id() } else { AccountId(99) };
-        enqueue_with(&world, "bob@a.org", account, "", Some(asked));
+        enqueue_with(&world, "bob@a.org", account, "", Some(requested));
         world.drain_queues().await;
-        let counts = (world.count(0).await, world.count(1).await);
+        let counts = (world.message_count(0).await, world.message_count(1).await);
         assert_eq!(counts, (arrives.into(), action.is_some().into()));
         if let Some(action) = action {
             let text = String::from_utf8(bytes_of(&world.accounts[1], 1).await).unwrap();

@@ -11,7 +11,7 @@ use http_body_util::{BodyExt, Empty};
 use hyper::header::{CONNECTION, CONTENT_LENGTH, CONTENT_TYPE, HOST, TRANSFER_ENCODING, USER_AGENT};
 use hyper::{Request, StatusCode};
 use hyper_util::rt::TokioIo;
-use net::http::PRODUCT;
+use net::http::HTTP_USER_AGENT;
 use tokio::io::{AsyncRead, AsyncWrite};
 
 use crate::smtp_client::connection::connect;
@@ -41,7 +41,7 @@ async fn get(stream: impl AsyncRead + AsyncWrite + Unpin, host: &str) -> anyhow:
         .await?;
     let request = Request::get("/.well-known/mta-sts.txt")
         .header(HOST, host)
-        .header(USER_AGENT, PRODUCT)
+        .header(USER_AGENT, HTTP_USER_AGENT)
         .header(CONNECTION, "close");
     let exchange = async {
         let (head, body) = sender
@@ -49,12 +49,12 @@ async fn get(stream: impl AsyncRead + AsyncWrite + Unpin, host: &str) -> anyhow:
             .await?
             .into_parts();
         ensure!(head.status == StatusCode::OK, "the server answers {}", head.status);
-        let kind = head
+        let content_type = head
             .headers
             .get(CONTENT_TYPE)
-            .and_then(|kind| kind.to_str().ok()?.split(';').next());
+            .and_then(|content_type| content_type.to_str().ok()?.split(';').next());
         ensure!(
-            kind.is_some_and(|kind| kind.trim().eq_ignore_ascii_case("text/plain")),
+            content_type.is_some_and(|content_type| content_type.trim().eq_ignore_ascii_case("text/plain")),
             "the policy is not text/plain"
         );
         let has_length = [CONTENT_LENGTH, TRANSFER_ENCODING]
@@ -77,13 +77,13 @@ async fn get(stream: impl AsyncRead + AsyncWrite + Unpin, host: &str) -> anyhow:
         String::from_utf8(text).context("the policy is not UTF-8")
     };
     // Ignore the result of the connection: `exchange` sees any error itself.
-    let driven = async {
+    let connection_driver = async {
         let _ = connection.await;
         std::future::pending().await
     };
     tokio::select! {
         text = exchange => text,
-        never = driven => never,
+        never = connection_driver => never,
     }
 }
 
@@ -97,18 +97,18 @@ mod tests {
     use super::*;
 
     /// Fetches from a server that sends `response`, and then closes the connection without a TLS shutdown.
-    async fn got(response: String) -> Result<String, String> {
-        let (ours, mut theirs) = duplex(1 << 20);
+    async fn fetch_response(response: String) -> Result<String, String> {
+        let (client_side, mut server_side) = duplex(1 << 20);
         tokio::spawn(async move {
             let mut request = [0; 512];
-            let len = theirs.read(&mut request).await.unwrap();
+            let len = server_side.read(&mut request).await.unwrap();
             // Refuse a request without a User-Agent, as a web firewall does.
             if !String::from_utf8_lossy(&request[..len]).contains("\r\nuser-agent: holdfast/") {
-                return theirs.write_all(b"HTTP/1.1 403 Forbidden\r\n\r\n").await.unwrap();
+                return server_side.write_all(b"HTTP/1.1 403 Forbidden\r\n\r\n").await.unwrap();
             }
-            theirs.write_all(response.as_bytes()).await.unwrap();
+            server_side.write_all(response.as_bytes()).await.unwrap();
         });
-        let (read, write) = split(ours);
+        let (read, write) = split(client_side);
         let end = futures::stream::iter([Err::<Bytes, _>(io::Error::from(io::ErrorKind::UnexpectedEof))]);
         get(join(read.chain(StreamReader::new(end)), write), "mta-sts.far.test")
             .await
@@ -119,11 +119,16 @@ mod tests {
     async fn only_a_whole_short_text_with_the_status_200_is_a_policy() {
         let ok = "HTTP/1.1 200 OK\r\nContent-Type: Text/Plain; charset=utf-8\r\n";
         assert_eq!(
-            got(format!("{ok}Content-Length: 6\r\n\r\npolicy")).await.as_deref(),
+            fetch_response(format!("{ok}Content-Length: 6\r\n\r\npolicy"))
+                .await
+                .as_deref(),
             Ok("policy")
         );
-        assert_eq!(got(format!("{ok}\r\npolicy\n")).await.as_deref(), Ok("policy\n"));
-        for (response, why) in [
+        assert_eq!(
+            fetch_response(format!("{ok}\r\npolicy\n")).await.as_deref(),
+            Ok("policy\n")
+        );
+        for (response, expected_error) in [
             (
                 "HTTP/1.1 301 Moved\r\nLocation: /other\r\n\r\n".to_owned(),
                 "answers 301",
@@ -133,8 +138,8 @@ mod tests {
             (format!("{ok}\r\nmax_age: 8"), "body"),
             (format!("{ok}Content-Length: 99\r\n\r\npolicy\n"), "body"),
         ] {
-            let error = got(response).await.unwrap_err();
-            assert!(error.contains(why), "{error}");
+            let error = fetch_response(response).await.unwrap_err();
+            assert!(error.contains(expected_error), "{error}");
         }
     }
 }

@@ -22,12 +22,12 @@ use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
 pub(super) use self::policy::Policy;
-use super::limits::{POLICIES_KEPT_MAX, POLICY_FETCHES_MAX, POLICY_RETRY_AFTER, POLICY_WITHIN};
-use super::routes::{addresses_of, interleave_families, is_remote_address};
+use super::limits::{POLICIES_CACHED_MAX, POLICY_FETCH_TIMEOUT, POLICY_FETCHES_MAX, POLICY_RETRY_DELAY};
+use super::routes::{interleave_families, is_remote_address, look_up_addresses};
 use super::tls::Tls;
 use super::ttl_cache::TtlCache;
 
-const FILE: &str = "mta-sts.json";
+const CACHE_FILE: &str = "mta-sts.json";
 
 /// The policies, by domain.
 type PolicyMap = BTreeMap<String, Policy>;
@@ -40,16 +40,16 @@ pub(super) struct Policies {
     cache: Mutex<PolicyMap>,
     is_saved: AtomicBool,
     /// The result of the last fetch for a domain and policy id.
-    fetched: TtlCache<(Domain, String), Result<Option<Policy>, LookupError>>,
-    fetches: Semaphore,
+    fetch_results: TtlCache<(Domain, String), Result<Option<Policy>, LookupError>>,
+    fetch_permits: Semaphore,
 }
 
 impl Policies {
     /// Loads the cache. A file that cannot be read counts as empty. Blocks.
     pub(super) fn open(state_dir: PathBuf, resolver: Resolver, tls: Tls) -> Self {
-        let path = state_dir.join(FILE);
-        let read = fs::read(&path).and_then(|text| Ok(serde_json::from_slice(&text)?));
-        let cache = read.unwrap_or_else(|error| {
+        let path = state_dir.join(CACHE_FILE);
+        let loaded = fs::read(&path).and_then(|text| Ok(serde_json::from_slice(&text)?));
+        let cache = loaded.unwrap_or_else(|error| {
             if error.kind() != io::ErrorKind::NotFound {
                 tracing::warn!(path = %path.display(), %error, "failed to read the MTA-STS cache, will fetch all policies again");
             }
@@ -61,14 +61,14 @@ impl Policies {
             tls,
             cache: Mutex::new(cache),
             is_saved: true.into(),
-            fetched: TtlCache::new(),
-            fetches: Semaphore::new(POLICY_FETCHES_MAX),
+            fetch_results: TtlCache::new(),
+            fetch_permits: Semaphore::new(POLICY_FETCHES_MAX),
         }
     }
 
     /// Returns the policy of `domain`, if it has a policy in mode `enforce`. If no policy is cached and the fetch fails for any
     /// reason, the domain counts as having no policy (RFC 8461 3.3).
-    pub(super) async fn enforced_by(&self, domain: &Domain) -> Option<Arc<Policy>> {
+    pub(super) async fn enforced_policy(&self, domain: &Domain) -> Option<Arc<Policy>> {
         let cached = self
             .cache()
             .get(domain.as_str())
@@ -87,13 +87,13 @@ impl Policies {
 
     /// Writes the cache file if a policy was fetched since the last write.
     pub(super) async fn save(&self) {
-        self.fetched.evict_expired();
+        self.fetch_results.evict_expired();
         if self.is_saved.swap(true, Ordering::Relaxed) {
             return;
         }
         self.cache().retain(|_, policy| policy.is_valid(now_ms()));
         let (dir, cache) = (self.state_dir.clone(), self.cache().clone());
-        let write = move || write_private(&dir, FILE, &serde_json::to_string(&cache)?);
+        let write = move || write_private(&dir, CACHE_FILE, &serde_json::to_string(&cache)?);
         if let Ok(Err(error)) = tokio::task::spawn_blocking(write).await {
             tracing::warn!("failed to write the MTA-STS cache, a restart would lose new policies: {error:#}");
         }
@@ -104,18 +104,18 @@ impl Policies {
             .resolver
             .lookup(&format!("_mta-sts.{domain}"), RecordType::TXT)
             .await?;
-        match policy::id_in(answer.texts()) {
+        match policy::policy_id(answer.texts()) {
             Some(id) if !cached.is_some_and(|cached| cached.id == id && cached.is_fresh(now_ms())) => {
                 let fetch = async || {
                     let fetched = self.fetch(domain, &id).await;
                     let cached = if fetched.is_ok() {
-                        POLICY_RETRY_AFTER
+                        POLICY_RETRY_DELAY
                     } else {
                         Default::default()
                     };
                     (fetched, cached)
                 };
-                self.fetched.get(&(domain.clone(), id.clone()), fetch).await
+                self.fetch_results.get(&(domain.clone(), id.clone()), fetch).await
             }
             _ => Ok(None),
         }
@@ -124,10 +124,10 @@ impl Policies {
     async fn fetch(&self, domain: &Domain, id: &str) -> Result<Option<Policy>, LookupError> {
         let host = format!("mta-sts.{domain}");
         let mut addresses =
-            interleave_families(&addresses_of(&self.resolver, &host, &[RecordType::A, RecordType::AAAA]).await?);
+            interleave_families(&look_up_addresses(&self.resolver, &host, &[RecordType::A, RecordType::AAAA]).await?);
         addresses.retain(|address| is_remote_address(*address));
-        let _permit = self.fetches.acquire().await;
-        let text = timeout(POLICY_WITHIN, fetch::fetch(&self.tls, &host, &addresses)).await;
+        let _permit = self.fetch_permits.acquire().await;
+        let text = timeout(POLICY_FETCH_TIMEOUT, fetch::fetch(&self.tls, &host, &addresses)).await;
         let text = text.context("the request timed out").flatten();
         match text.and_then(|text| Policy::parse(&text, id, now_ms()).context("the response is not a valid policy")) {
             Ok(policy) => {
@@ -144,7 +144,7 @@ impl Policies {
     fn insert(&self, domain: &Domain, policy: Policy) {
         let mut cache = self.cache();
         cache.insert(domain.to_string(), policy);
-        if cache.len() > POLICIES_KEPT_MAX
+        if cache.len() > POLICIES_CACHED_MAX
             && let Some((oldest, _)) = cache.iter().min_by_key(|(_, policy)| policy.fetched_ms)
         {
             let oldest = oldest.clone();

@@ -5,7 +5,7 @@ use std::time::Duration;
 use mail_model::Domain;
 use serde::{Deserialize, Serialize};
 
-use crate::smtp_client::limits::{POLICY_HOSTS_MAX, POLICY_KEPT_MAX, POLICY_REFRESHED_AFTER};
+use crate::smtp_client::limits::{POLICY_HOSTS_MAX, POLICY_REFRESH_INTERVAL, POLICY_TTL_MAX};
 
 /// The policy of one domain, as stored in a node's state directory.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,38 +21,38 @@ pub(crate) struct Policy {
 }
 
 /// Returns the policy id from the TXT records at `_mta-sts`, or `None` unless exactly one record is an MTA-STS record.
-pub(super) fn id_in(texts: impl Iterator<Item = String>) -> Option<String> {
-    let is_ours = |text: &String| {
+pub(super) fn policy_id(texts: impl Iterator<Item = String>) -> Option<String> {
+    let is_sts_record = |text: &String| {
         text.split(';')
             .next()
             .is_some_and(|first| first.trim_end() == "v=STSv1")
     };
-    let [record] = <[String; 1]>::try_from(Vec::from_iter(texts.filter(is_ours))).ok()?;
+    let [record] = <[String; 1]>::try_from(Vec::from_iter(texts.filter(is_sts_record))).ok()?;
     let id = record.split(';').find_map(|field| field.trim().strip_prefix("id="))?;
-    let is_legal = (1..=32).contains(&id.len()) && id.bytes().all(|byte| byte.is_ascii_alphanumeric());
-    is_legal.then(|| id.to_owned())
+    let is_valid = (1..=32).contains(&id.len()) && id.bytes().all(|byte| byte.is_ascii_alphanumeric());
+    is_valid.then(|| id.to_owned())
 }
 
 impl Policy {
     /// Returns `None` if `text` is not a valid policy.
     pub(super) fn parse(text: &str, id: &str, now_ms: u64) -> Option<Self> {
         let fields = text.lines().filter_map(|line| line.split_once(':'));
-        let all = |key: &'static str| {
+        let values_of = |key: &'static str| {
             fields
                 .clone()
                 .filter(move |(name, _)| *name == key)
                 .map(|(_, value)| value.trim())
         };
-        let is_enforced = match (all("version").next()?, all("mode").next()?) {
+        let is_enforced = match (values_of("version").next()?, values_of("mode").next()?) {
             ("STSv1", "enforce") => true,
             ("STSv1", "testing" | "none") => false,
             _ => return None,
         };
-        let hosts = Vec::from_iter(all("mx").filter_map(pattern).take(POLICY_HOSTS_MAX));
+        let hosts = Vec::from_iter(values_of("mx").filter_map(parse_host_pattern).take(POLICY_HOSTS_MAX));
         let policy = Self {
             id: id.to_owned(),
             fetched_ms: now_ms,
-            max_age_s: POLICY_KEPT_MAX.as_secs().min(all("max_age").next()?.parse().ok()?),
+            max_age_s: POLICY_TTL_MAX.as_secs().min(values_of("max_age").next()?.parse().ok()?),
             is_enforced,
             hosts,
         };
@@ -63,7 +63,7 @@ impl Policy {
     pub(crate) fn allows(&self, name: &Domain) -> bool {
         let parent = name.as_str().split_once('.').map(|(_, parent)| parent);
         self.hosts.iter().any(|pattern| match pattern.strip_prefix("*.") {
-            Some(rest) => parent == Some(rest),
+            Some(suffix) => parent == Some(suffix),
             None => pattern == name.as_str(),
         })
     }
@@ -74,7 +74,7 @@ impl Policy {
 
     /// Whether the policy needs no refresh yet. Refreshing before expiry leaves no gap for an attacker.
     pub(super) fn is_fresh(&self, now_ms: u64) -> bool {
-        self.age(now_ms) < POLICY_REFRESHED_AFTER.min(Duration::from_secs(self.max_age_s / 2))
+        self.age(now_ms) < POLICY_REFRESH_INTERVAL.min(Duration::from_secs(self.max_age_s / 2))
     }
 
     fn age(&self, now_ms: u64) -> Duration {
@@ -82,7 +82,7 @@ impl Policy {
     }
 }
 
-fn pattern(text: &str) -> Option<String> {
+fn parse_host_pattern(text: &str) -> Option<String> {
     let (star, name) = text.strip_prefix("*.").map_or(("", text), |name| ("*.", name));
     Some(format!("{star}{}", Domain::new(name).ok()?))
 }
@@ -127,7 +127,7 @@ mod tests {
 
     #[test]
     fn exactly_one_record_gives_an_id() {
-        let id = |texts: &[&str]| id_in(texts.iter().map(|text| (*text).to_owned()));
+        let id = |texts: &[&str]| policy_id(texts.iter().map(|text| (*text).to_owned()));
         assert_eq!(
             id(&["v=spf1 -all", "v=STSv1; id=20260101T0;"]).as_deref(),
             Some("20260101T0")

@@ -21,21 +21,24 @@ struct Provider {
     /// Accepts one message per connection, so each message needs a login.
     server: Server,
     /// The forms that the token endpoint has received.
-    asked: Arc<Mutex<Vec<String>>>,
+    received_forms: Arc<Mutex<Vec<String>>>,
     client: SmtpClient,
 }
 
 impl Provider {
     /// The endpoint returns `answers` in order, with status 400 for an answer that contains an error.
     async fn new(keys: &str, answers: &[&'static str]) -> Self {
-        let (site, asked) = (Site::new(), Arc::new(Mutex::new(Vec::new())));
+        let (site, received_forms) = (Site::new(), Arc::new(Mutex::new(Vec::new())));
         site.write("secret", "s&cr=t ~\n");
         site.write("refresh", "r1\n");
         let server = Server {
-            takes_one_message: true,
+            accepts_one_message: true,
             ..Server::with_certificate(&site.authority, "127.0.0.1")
         };
-        let (answers, forms) = (Arc::new(Mutex::new(VecDeque::from(answers.to_vec()))), asked.clone());
+        let (answers, forms) = (
+            Arc::new(Mutex::new(VecDeque::from(answers.to_vec()))),
+            received_forms.clone(),
+        );
         let answer = move |form: String| {
             forms.lock().unwrap().push(form);
             let answer = answers.lock().unwrap().pop_front().unwrap();
@@ -56,11 +59,11 @@ impl Provider {
         });
         let oauth = format!("token_url = '{url}', root = 'ca.pem', client_id = 'app', {keys}");
         let lines = format!("root = 'ca.pem'\nuser = 'site'\noauth = {{ {oauth} }}");
-        let client = site.smtp_client(&server.table(&lines).await, vec![]).await;
+        let client = site.smtp_client(&server.start_as_smarthost(&lines).await, vec![]).await;
         Self {
             site,
             server,
-            asked,
+            received_forms,
             client,
         }
     }
@@ -71,8 +74,8 @@ impl Provider {
         send_one(&self.client).await
     }
 
-    fn asked(&self) -> Vec<String> {
-        self.asked.lock().unwrap().clone()
+    fn token_requests(&self) -> Vec<String> {
+        self.received_forms.lock().unwrap().clone()
     }
 }
 
@@ -92,10 +95,13 @@ async fn a_token_is_used_until_the_smarthost_refuses_it_and_is_then_replaced_at_
     }
     let form = "grant_type=client_credentials&client_id=app&client_secret=s%26cr%3Dt%20~\
                 &scope=https%3A%2F%2Ffar.test%2F.default";
-    assert_eq!(provider.asked(), [form; 2]);
-    let told = provider.send_with("other").await;
-    assert!(told.starts_with("4.7.8 clear the server refuses the log-in"), "{told}");
-    assert_eq!(provider.asked().len(), 3);
+    assert_eq!(provider.token_requests(), [form; 2]);
+    let result = provider.send_with("other").await;
+    assert!(
+        result.starts_with("4.7.8 clear the server refuses the log-in"),
+        "{result}"
+    );
+    assert_eq!(provider.token_requests().len(), 3);
 }
 
 #[tokio::test]
@@ -111,20 +117,23 @@ async fn an_expired_token_is_refreshed_with_the_newest_refresh_token() {
         assert_eq!(provider.send_with("a").await, SENT);
     }
     provider.site.write("refresh", "by-hand\n");
-    let told = provider.send_with("a").await;
+    let result = provider.send_with("a").await;
     assert!(
-        told.starts_with("4.7.8 clear failed to get a token from https://"),
-        "{told}"
+        result.starts_with("4.7.8 clear failed to get a token from https://"),
+        "{result}"
     );
-    assert!(told.ends_with("it answers 400 Bad Request: invalid_grant"), "{told}");
+    assert!(
+        result.ends_with("it answers 400 Bad Request: invalid_grant"),
+        "{result}"
+    );
     let form = |token| format!("grant_type=refresh_token&client_id=app&refresh_token={token}");
-    assert_eq!(provider.asked(), ["r1", "r2", "r2", "by-hand"].map(form));
+    assert_eq!(provider.token_requests(), ["r1", "r2", "r2", "by-hand"].map(form));
 }
 
 #[tokio::test]
 async fn an_error_that_is_no_standard_code_is_not_quoted() {
     let answers = [r#"{"error": "unknown token r1"}"#];
     let provider = Provider::new("refresh_token_file = 'refresh'", &answers).await;
-    let told = provider.send_with("a").await;
-    assert!(told.ends_with("it answers 400 Bad Request"), "{told}");
+    let result = provider.send_with("a").await;
+    assert!(result.ends_with("it answers 400 Bad Request"), "{result}");
 }

@@ -1,26 +1,26 @@
 //! Tests of DMARC: the tree walk, and the handling of mail that fails.
 
-use super::super::limits::{CLIENT_CHECKED_WITHIN, RECORDS_FOUND_WITHIN};
+use super::super::limits::{CLIENT_CHECK_TIMEOUT, RECORD_LOOKUP_TIMEOUT};
 use super::*;
 
-const REJECT: &str = "_dmarc.bank.test TXT v=DMARC1; p=reject\n";
+const REJECT_RECORD: &str = "_dmarc.bank.test TXT v=DMARC1; p=reject\n";
 
 /// Checks a message from `author`, sent by a client that SPF confirms for `sender`. Each entry of `records` is a domain followed
 /// by DMARC tags.
-async fn judged(records: &str, author: &str, sender: &str) -> Judged {
+async fn check_with_records(records: &str, author: &str, sender: &str) -> CheckedMessage {
     let record = |line: &str| format!("_dmarc.{}\n", line.replacen(' ', " TXT v=DMARC1; ", 1));
     let records = String::from_iter(records.split('|').map(record));
-    let zone = format!("{NAMED}{records}{sender} TXT v=spf1 +all\nwww.bank.test MX a.test");
-    Judged::of(&zone, &format!("a@{sender}"), &format!("From: a@{author}\r\n\r\n")).await
+    let zone = format!("{CLIENT_NAME_RECORDS}{records}{sender} TXT v=spf1 +all\nwww.bank.test MX a.test");
+    CheckedMessage::with_zone(&zone, &format!("a@{sender}"), &format!("From: a@{author}\r\n\r\n")).await
 }
 
 #[tokio::test]
 async fn tree_walk_finds_the_policy() {
-    let three = "bank.test p=none; sp=quarantine; np=reject";
+    let all_policies = "bank.test p=none; sp=quarantine; np=reject";
     for (records, author, expected) in [
-        (three, "BANK.test", "none"),
-        (three, "www.bank.test", "quarantine"),
-        (three, "none.bank.test", "reject"),
+        (all_policies, "BANK.test", "none"),
+        (all_policies, "www.bank.test", "quarantine"),
+        (all_policies, "none.bank.test", "reject"),
         ("bank.test p=reject|a.bank.test p=none", "a.bank.test", "none"),
         ("bank.test p=reject|a.bank.test p=none", "b.a.bank.test", "reject"),
         ("bank.test p=reject|a.bank.test p=none; psd=n", "b.a.bank.test", "none"),
@@ -35,11 +35,11 @@ async fn tree_walk_finds_the_policy() {
         ("c.d.e.f.g.h.bank.test p=reject", "a.b.c.d.e.f.g.h.bank.test", ""),
         ("d.e.f.g.h.bank.test p=reject", "a.b.c.d.e.f.g.h.bank.test", "reject"),
     ] {
-        let judged = judged(records, author, "other.example").await;
-        let (_, policy) = judged.result("dmarc").split_once("policy.dmarc=").unwrap_or_default();
+        let checks = check_with_records(records, author, "other.example").await;
+        let (_, policy) = checks.result("dmarc").split_once("policy.dmarc=").unwrap_or_default();
         assert_eq!(policy, expected, "{records} for {author}");
         let is_junk = ["quarantine", "reject"].contains(&expected);
-        assert_eq!(judged.action(), if is_junk { Action::Junk } else { Action::Pass });
+        assert_eq!(checks.action(), if is_junk { Action::Junk } else { Action::Pass });
     }
 }
 
@@ -60,29 +60,29 @@ async fn domains_are_aligned_within_one_organization() {
         ("test p=reject; psd=y", "bank.test", "thief.test", "fail"),
         ("test p=reject; psd=y", "a.bank.test", "b.bank.test", "pass"),
     ] {
-        let judged = judged(records, author, sender).await;
-        assert_eq!(judged.outcome("dmarc"), expected, "{records}: {author} by {sender}");
-        assert_eq!(judged.identity.is_author_confirmed, expected == "pass");
+        let checks = check_with_records(records, author, sender).await;
+        assert_eq!(checks.outcome("dmarc"), expected, "{records}: {author} by {sender}");
+        assert_eq!(checks.identity.is_author_confirmed, expected == "pass");
     }
 }
 
 #[tokio::test]
 async fn reject_policy_means_junk_unless_the_client_is_suspicious() {
     for (zone, expected) in [
-        (format!("{REJECT}{NAMED}"), Action::Junk),
-        (format!("{REJECT}out.far.test A 192.0.2.1"), Action::Junk),
-        (format!("{REJECT}1.2.0.192.in-addr.arpa FAIL"), Action::Junk),
-        (format!("{REJECT}out.far.test FAIL"), Action::Junk),
+        (format!("{REJECT_RECORD}{CLIENT_NAME_RECORDS}"), Action::Junk),
+        (format!("{REJECT_RECORD}out.far.test A 192.0.2.1"), Action::Junk),
+        (format!("{REJECT_RECORD}1.2.0.192.in-addr.arpa FAIL"), Action::Junk),
+        (format!("{REJECT_RECORD}out.far.test FAIL"), Action::Junk),
         (
-            format!("{REJECT}1.2.0.192.in-addr.arpa PTR www.bank.test"),
+            format!("{REJECT_RECORD}1.2.0.192.in-addr.arpa PTR www.bank.test"),
             Action::Refuse,
         ),
-        (REJECT.to_owned(), Action::Refuse),
-        (REJECT.replace("reject", "quarantine"), Action::Junk),
+        (REJECT_RECORD.to_owned(), Action::Refuse),
+        (REJECT_RECORD.replace("reject", "quarantine"), Action::Junk),
         (String::new(), Action::Pass),
     ] {
-        let judged = Judged::of(&zone, "ann@bank.test", MESSAGE).await;
-        assert_eq!(judged.action(), expected, "{zone}");
+        let checks = CheckedMessage::with_zone(&zone, "ann@bank.test", MESSAGE).await;
+        assert_eq!(checks.action(), expected, "{zone}");
     }
 }
 
@@ -103,11 +103,11 @@ async fn no_form_of_from_gets_past_the_policy() {
         ("From: Mail Delivery System <>", Action::Pass),
         ("Subject: no From", Action::Pass),
     ] {
-        let zone = format!("{NAMED}{REJECT}thief.test TXT v=spf1 +all");
-        let judged = Judged::of(&zone, "a@thief.test", &format!("{from}\r\n\r\n")).await;
-        assert_eq!(judged.action(), expected, "{from}");
+        let zone = format!("{CLIENT_NAME_RECORDS}{REJECT_RECORD}thief.test TXT v=spf1 +all");
+        let checks = CheckedMessage::with_zone(&zone, "a@thief.test", &format!("{from}\r\n\r\n")).await;
+        assert_eq!(checks.action(), expected, "{from}");
         assert!(
-            expected == Action::Pass || !judged.identity.is_author_confirmed,
+            expected == Action::Pass || !checks.identity.is_author_confirmed,
             "{from}"
         );
     }
@@ -115,8 +115,9 @@ async fn no_form_of_from_gets_past_the_policy() {
 
 #[tokio::test(start_paused = true)]
 async fn dns_timeout_neither_refuses_senders_nor_passes_forgeries() {
-    let slow = "DKIM-Signature: v=1; a=rsa-sha256; d=thief.test; s=s; h=from; bh=; b=\r\n".repeat(100) + MESSAGE;
-    for (silent, sender, outcome, action) in [
+    let many_signatures =
+        "DKIM-Signature: v=1; a=rsa-sha256; d=thief.test; s=s; h=from; bh=; b=\r\n".repeat(100) + MESSAGE;
+    for (hanging_records, sender, outcome, action) in [
         ("_dmarc.bank.test HANG", "ann@bank.test", "temperror", Action::Pass),
         ("bank.test HANG", "ann@bank.test", "temperror", Action::Defer),
         (
@@ -132,62 +133,86 @@ async fn dns_timeout_neither_refuses_senders_nor_passes_forgeries() {
             Action::Junk,
         ),
     ] {
-        let began = tokio::time::Instant::now();
-        let judged = Judged::of(&format!("{NAMED}{REJECT}{silent}"), sender, &slow).await;
+        let start = tokio::time::Instant::now();
+        let checks = CheckedMessage::with_zone(
+            &format!("{CLIENT_NAME_RECORDS}{REJECT_RECORD}{hanging_records}"),
+            sender,
+            &many_signatures,
+        )
+        .await;
         assert_eq!(
-            (judged.outcome("dmarc"), judged.action()),
+            (checks.outcome("dmarc"), checks.action()),
             (outcome, action),
-            "{silent}"
+            "{hanging_records}"
         );
-        assert!(began.elapsed() <= CLIENT_CHECKED_WITHIN + RECORDS_FOUND_WITHIN);
+        assert!(start.elapsed() <= CLIENT_CHECK_TIMEOUT + RECORD_LOOKUP_TIMEOUT);
     }
 }
 
 #[tokio::test]
 async fn relay_address_is_not_used_for_sender_checks() {
-    let zone = Zone::new(&format!("{REJECT}bank.test TXT v=spf1 +all"));
+    let zone = Zone::new(&format!("{REJECT_RECORD}bank.test TXT v=spf1 +all"));
     let mut envelope = envelope("ann@bank.test");
     envelope.is_direct = false;
-    let judged = Judged::by(&senders(&zone, &InboundConfig::default()), &envelope, MESSAGE).await;
-    assert_eq!((judged.outcome("dmarc"), judged.outcome("spf")), ("none", ""));
-    assert_eq!((judged.action(), zone.queries()), (Action::Pass, 1));
-    assert!(!judged.identity.is_sender_confirmed && !judged.identity.is_author_confirmed);
+    let checks = CheckedMessage::with_senders(&senders(&zone, &InboundConfig::default()), &envelope, MESSAGE).await;
+    assert_eq!((checks.outcome("dmarc"), checks.outcome("spf")), ("none", ""));
+    assert_eq!((checks.action(), zone.queries()), (Action::Pass, 1));
+    assert!(!checks.identity.is_sender_confirmed && !checks.identity.is_author_confirmed);
 }
 
 #[tokio::test]
 async fn only_the_value_of_the_version_is_case_sensitive() {
     for (record, expected) in [("V=DMARC1; P=reject", "fail"), ("v=dmarc1; p=reject", "none")] {
-        let judged = Judged::of(&format!("{NAMED}_dmarc.bank.test TXT {record}"), "", MESSAGE).await;
-        assert_eq!(judged.outcome("dmarc"), expected, "{record}");
+        let checks = CheckedMessage::with_zone(
+            &format!("{CLIENT_NAME_RECORDS}_dmarc.bank.test TXT {record}"),
+            "",
+            MESSAGE,
+        )
+        .await;
+        assert_eq!(checks.outcome("dmarc"), expected, "{record}");
     }
 }
 
 #[tokio::test]
 async fn a_failure_above_a_record_leaves_that_record_in_force() {
-    let own = "_dmarc.a.bank.test TXT v=DMARC1; p=reject\n_dmarc.bank.test FAIL";
-    let cut = format!("{REJECT}_dmarc.x.mail.bank.test TXT v=DMARC1; p=none\n_dmarc.mail.bank.test FAIL");
-    let apart = format!("{REJECT}_dmarc.x.mail.bank.test TXT v=DMARC1; p=none; psd=n");
+    let subdomain_record = "_dmarc.a.bank.test TXT v=DMARC1; p=reject\n_dmarc.bank.test FAIL";
+    let interrupted_walk =
+        format!("{REJECT_RECORD}_dmarc.x.mail.bank.test TXT v=DMARC1; p=none\n_dmarc.mail.bank.test FAIL");
+    let separate_organization = format!("{REJECT_RECORD}_dmarc.x.mail.bank.test TXT v=DMARC1; p=none; psd=n");
     for (records, author, sender, outcome, action) in [
-        (REJECT, "bank.test", "mail.bank.test", "pass", Action::Pass),
-        (REJECT, "a.bank.test", "b.bank.test", "pass", Action::Pass),
-        (REJECT, "a.bank.test", "thief.test", "fail", Action::Junk),
-        (own, "a.bank.test", "thief.test", "fail", Action::Junk),
+        (REJECT_RECORD, "bank.test", "mail.bank.test", "pass", Action::Pass),
+        (REJECT_RECORD, "a.bank.test", "b.bank.test", "pass", Action::Pass),
+        (REJECT_RECORD, "a.bank.test", "thief.test", "fail", Action::Junk),
+        (subdomain_record, "a.bank.test", "thief.test", "fail", Action::Junk),
         // The record whose lookup fails would decide whether these two domains belong to one organization.
-        (own, "a.bank.test", "b.bank.test", "temperror", Action::Defer),
         (
-            cut.as_str(),
+            subdomain_record,
+            "a.bank.test",
+            "b.bank.test",
+            "temperror",
+            Action::Defer,
+        ),
+        (
+            interrupted_walk.as_str(),
             "bank.test",
             "x.mail.bank.test",
             "temperror",
             Action::Defer,
         ),
-        (apart.as_str(), "bank.test", "x.mail.bank.test", "fail", Action::Junk),
+        (
+            separate_organization.as_str(),
+            "bank.test",
+            "x.mail.bank.test",
+            "fail",
+            Action::Junk,
+        ),
         ("", "bank.test", "thief.test", "temperror", Action::Pass),
     ] {
-        let zone = format!("{NAMED}_dmarc.test FAIL\n{sender} TXT v=spf1 +all\n{records}");
-        let judged = Judged::of(&zone, &format!("a@{sender}"), &format!("From: a@{author}\r\n\r\n")).await;
+        let zone = format!("{CLIENT_NAME_RECORDS}_dmarc.test FAIL\n{sender} TXT v=spf1 +all\n{records}");
+        let checks =
+            CheckedMessage::with_zone(&zone, &format!("a@{sender}"), &format!("From: a@{author}\r\n\r\n")).await;
         assert_eq!(
-            (judged.outcome("dmarc"), judged.action()),
+            (checks.outcome("dmarc"), checks.action()),
             (outcome, action),
             "{author} by {sender}"
         );
@@ -196,14 +221,18 @@ async fn a_failure_above_a_record_leaves_that_record_in_force() {
 
 #[tokio::test(start_paused = true)]
 async fn slow_name_servers_are_waited_for() {
-    let forged = format!("{NAMED}{REJECT}_dmarc.bank.test SLOW 9");
+    let forged = format!("{CLIENT_NAME_RECORDS}{REJECT_RECORD}_dmarc.bank.test SLOW 9");
     assert_eq!(
-        Judged::of(&forged, "ann@bank.test", MESSAGE).await.action(),
+        CheckedMessage::with_zone(&forged, "ann@bank.test", MESSAGE)
+            .await
+            .action(),
         Action::Junk
     );
-    let genuine = format!("{NAMED}bank.test SLOW 9\nbank.test A 192.0.2.1\nbank.test TXT v=spf1 a -all");
+    let genuine = format!("{CLIENT_NAME_RECORDS}bank.test SLOW 9\nbank.test A 192.0.2.1\nbank.test TXT v=spf1 a -all");
     assert_eq!(
-        Judged::of(&genuine, "ann@bank.test", MESSAGE).await.outcome("spf"),
+        CheckedMessage::with_zone(&genuine, "ann@bank.test", MESSAGE)
+            .await
+            .outcome("spf"),
         "pass"
     );
 }

@@ -1,16 +1,16 @@
 //! Tests that Authentication-Results fields with our name are removed, and that nothing else is.
 
 use super::super::ForgedResultsFilter;
-use super::super::limits::RESULTS_NAMED_WITHIN_BYTES;
+use super::super::limits::RESULTS_LOOKAHEAD_BYTES;
 use super::domain;
 
 fn filtered(message: &str) -> String {
     let by_pieces = |piece_bytes| {
-        let mut forgeries = ForgedResultsFilter::new(domain("mail.here.test"));
+        let mut filter = ForgedResultsFilter::new(domain("mail.here.test"));
         let pieces = message.as_bytes().chunks(piece_bytes);
-        let mut kept = Vec::from_iter(pieces.flat_map(|piece| forgeries.push(piece).into_owned()));
-        kept.extend(forgeries.finish());
-        String::from_utf8(kept).unwrap()
+        let mut output = Vec::from_iter(pieces.flat_map(|piece| filter.push(piece).into_owned()));
+        output.extend(filter.finish());
+        String::from_utf8(output).unwrap()
     };
     let whole = by_pieces(usize::MAX);
     assert!(
@@ -22,7 +22,7 @@ fn filtered(message: &str) -> String {
 
 #[test]
 fn our_name_is_found_however_it_is_written() {
-    let long = " ".repeat(RESULTS_NAMED_WITHIN_BYTES);
+    let long = " ".repeat(RESULTS_LOOKAHEAD_BYTES);
     for rest in [
         ": mail.here.test; dkim=pass",
         " :MAIL.Here.test.;dkim=pass",
@@ -46,7 +46,7 @@ fn our_name_is_found_however_it_is_written() {
 
 #[test]
 fn the_results_of_others_stay() {
-    let long = "x".repeat(RESULTS_NAMED_WITHIN_BYTES);
+    let long = "x".repeat(RESULTS_LOOKAHEAD_BYTES);
     for field in [
         "Authentication-Results: mail.here.test.example; dkim=pass",
         "Authentication-Results: (mail.here.test) relay.test;\r\n spf=pass smtp.helo=mail.here.test",

@@ -4,7 +4,7 @@ use cluster_config::{BlockAction, BlockList, Networks};
 use node_base::worker::Worker;
 
 use super::super::BlockListProbe;
-use super::super::limits::{BLOCK_LIST_PROBE_INTERVAL, ERRORS_IN_A_ROW_MAX};
+use super::super::limits::{BLOCK_LIST_PROBE_INTERVAL, CONSECUTIVE_ERRORS_MAX};
 use super::*;
 
 fn with_list(zone: &str, action: BlockAction) -> Senders {
@@ -18,13 +18,13 @@ fn with_list(zone: &str, action: BlockAction) -> Senders {
         block_lists: vec![list],
         ..InboundConfig::default()
     };
-    senders(&Zone::new(&format!("{NAMED}{zone}")), &config)
+    senders(&Zone::new(&format!("{CLIENT_NAME_RECORDS}{zone}")), &config)
 }
 
 #[tokio::test]
 async fn only_the_answers_that_the_site_names_are_hits() {
     use BlockAction::{Junk, Refuse, Signal};
-    for (answer, action, expected, said) in [
+    for (answer, action, expected, expected_text) in [
         ("TXT nothing", Refuse, Action::Pass, ""),
         ("A 127.0.0.3", Refuse, Action::Refuse, ", listed in zen (127.0.0.3)"),
         ("A 127.0.0.2", Junk, Action::Junk, ", listed in zen (127.0.0.2)"),
@@ -40,10 +40,10 @@ async fn only_the_answers_that_the_site_names_are_hits() {
         ("FAIL", Refuse, Action::Pass, ", error of zen (no answer)"),
     ] {
         let senders = with_list(&format!("1.2.0.192.secret.bl.test {answer}"), action);
-        let judged = Judged::by(&senders, &envelope("ann@bank.test"), MESSAGE).await;
-        assert_eq!(judged.action(), expected, "{answer}");
-        let field = format!("X-Holdfast-Client: ptr=pass, helo=pass{said}\r\n");
-        assert_eq!(judged.findings[1].fields, field);
+        let checks = CheckedMessage::with_senders(&senders, &envelope("ann@bank.test"), MESSAGE).await;
+        assert_eq!(checks.action(), expected, "{answer}");
+        let field = format!("X-Holdfast-Client: ptr=pass, helo=pass{expected_text}\r\n");
+        assert_eq!(checks.findings[1].fields, field);
     }
 }
 
@@ -54,8 +54,8 @@ async fn a_signal_turns_the_policy_reject_into_a_refusal() {
         let zone = format!("{listed} A {code}\nout.far.test AAAA 2001:db8::1\n_dmarc.bank.test TXT v=DMARC1; p=reject");
         let mut envelope = envelope("ann@bank.test");
         envelope.client = "2001:db8::1".parse().ok();
-        let judged = Judged::by(&with_list(&zone, BlockAction::Signal), &envelope, MESSAGE).await;
-        assert_eq!(judged.action(), expected);
+        let checks = CheckedMessage::with_senders(&with_list(&zone, BlockAction::Signal), &envelope, MESSAGE).await;
+        assert_eq!(checks.action(), expected);
     }
 }
 
@@ -63,16 +63,16 @@ async fn a_signal_turns_the_policy_reject_into_a_refusal() {
 async fn consecutive_errors_are_reported_until_a_query_succeeds() {
     let zone = "1.2.0.192.secret.bl.test A 127.255.255.254\n_dmarc.bank.test FAIL";
     let (senders, mut envelope) = (with_list(zone, BlockAction::Junk), envelope("ann@bank.test"));
-    for _ in 0..ERRORS_IN_A_ROW_MAX {
+    for _ in 0..CONSECUTIVE_ERRORS_MAX {
         for is_trial in [true, false] {
             assert_eq!(senders.problems(), [""; 0]);
-            envelope.is_trial = is_trial;
-            Judged::by(&senders, &envelope, MESSAGE).await;
+            envelope.is_dry_run = is_trial;
+            CheckedMessage::with_senders(&senders, &envelope, MESSAGE).await;
         }
     }
     assert_eq!(senders.problems().len(), 2);
     envelope.client = "192.0.2.2".parse().ok();
-    Judged::by(&senders, &envelope, "From: a@far.test\r\n\r\n").await;
+    CheckedMessage::with_senders(&senders, &envelope, "From: a@far.test\r\n\r\n").await;
     assert_eq!(senders.problems(), [""; 0]);
 }
 
@@ -82,17 +82,17 @@ async fn a_list_that_lists_everybody_blocks_nobody() {
         let zone = format!(
             "1.2.0.192.secret.bl.test A 127.0.0.2\n1.0.0.127.secret.bl.test {answer}\n_dmarc.bank.test TXT v=DMARC1; p=reject"
         );
-        let judged = Judged::by(
+        let checks = CheckedMessage::with_senders(
             &with_list(&zone, BlockAction::Refuse),
             &envelope("ann@bank.test"),
             MESSAGE,
         )
         .await;
         assert_eq!(
-            (judged.findings[1].action, judged.action()),
+            (checks.findings[1].action, checks.action()),
             (Action::Pass, Action::Junk)
         );
-        assert!(judged.findings[1].reason.contains("error of zen"), "{judged:?}");
+        assert!(checks.findings[1].reason.contains("error of zen"), "{checks:?}");
     }
 }
 
@@ -105,33 +105,33 @@ async fn no_list_is_asked_about_a_private_address() {
     for client in ["10.0.0.5", "169.254.0.5"] {
         let mut envelope = envelope("ann@bank.test");
         envelope.client = client.parse().ok();
-        let judged = Judged::by(&senders, &envelope, MESSAGE).await;
-        assert_eq!(judged.findings[1].reason, "ptr=permerror, helo=fail");
+        let checks = CheckedMessage::with_senders(&senders, &envelope, MESSAGE).await;
+        assert_eq!(checks.findings[1].reason, "ptr=permerror, helo=fail");
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn block_list_with_a_wrong_test_entry_is_reported() {
-    let (listed, never) = ("2.0.0.127.secret.bl.test", "1.0.0.127.secret.bl.test");
+    let (listed, never_listed) = ("2.0.0.127.secret.bl.test", "1.0.0.127.secret.bl.test");
     let mapped = format!("2.0.0.0.0.0.f.7.f.f.f.f.{}secret.bl.test", "0.".repeat(20));
     for (zone, expected) in [
         (format!("{listed} A 127.0.0.2"), ""),
         (format!("{mapped} A 127.0.0.10"), ""),
         (String::new(), "block list zen lacks the test entry 127.0.0.2"),
         (
-            format!("{listed} A 127.0.0.2\n{never} A 127.0.0.2"),
+            format!("{listed} A 127.0.0.2\n{never_listed} A 127.0.0.2"),
             "block list zen answers 127.0.0.2 for 127.0.0.1",
         ),
-        (format!("{never} HANG"), "block list zen gives no answer"),
+        (format!("{never_listed} HANG"), "block list zen gives no answer"),
     ] {
         let probe = BlockListProbe(with_list(&zone, BlockAction::Refuse));
         tokio::time::timeout(BLOCK_LIST_PROBE_INTERVAL, probe.work())
             .await
             .unwrap_err();
-        let troubles = probe.0.problems().concat();
+        let problems = probe.0.problems().concat();
         assert!(
-            troubles.starts_with(expected) && troubles.is_empty() == expected.is_empty(),
-            "{troubles}"
+            problems.starts_with(expected) && problems.is_empty() == expected.is_empty(),
+            "{problems}"
         );
     }
 }
@@ -139,10 +139,13 @@ async fn block_list_with_a_wrong_test_entry_is_reported() {
 #[tokio::test(start_paused = true)]
 async fn client_name_is_forward_confirmed_and_waits_for_no_other_check() {
     let claimed = "1.2.0.192.in-addr.arpa PTR www.bank.test\nbank.test HANG\n";
-    for (more, expected) in [(NAMED, Some(domain("out.far.test"))), ("", None)] {
-        let senders = senders(&Zone::new(&format!("{claimed}{more}")), &InboundConfig::default());
-        let began = tokio::time::Instant::now();
+    for (extra_records, expected) in [(CLIENT_NAME_RECORDS, Some(domain("out.far.test"))), ("", None)] {
+        let senders = senders(
+            &Zone::new(&format!("{claimed}{extra_records}")),
+            &InboundConfig::default(),
+        );
+        let start = tokio::time::Instant::now();
         assert_eq!(senders.begin(&envelope("ann@bank.test")).client_name().await, expected);
-        assert!(began.elapsed().is_zero());
+        assert!(start.elapsed().is_zero());
     }
 }

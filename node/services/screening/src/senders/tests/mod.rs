@@ -15,7 +15,7 @@ use super::{Identity, Senders};
 use crate::{Action, Content, Envelope, Finding};
 
 /// The records that give the client `192.0.2.1` its name.
-const NAMED: &str = "1.2.0.192.in-addr.arpa PTR out.far.test\nout.far.test A 192.0.2.1\n";
+const CLIENT_NAME_RECORDS: &str = "1.2.0.192.in-addr.arpa PTR out.far.test\nout.far.test A 192.0.2.1\n";
 const MESSAGE: &str = "From: Ann <ann@bank.test>\r\nSubject: a  word\r\n\r\nsome  text\r\n";
 
 fn domain(name: &str) -> Domain {
@@ -35,31 +35,31 @@ fn envelope(sender: &str) -> Envelope {
         sender: sender.map_or(ReversePath::Null, ReversePath::Mailbox),
         recipients: Vec::new(),
         received: String::new(),
-        is_trial: false,
+        is_dry_run: false,
     }
 }
 
 fn senders(zone: &Zone, config: &InboundConfig) -> Senders {
-    Senders::with(Box::new(zone.clone()), config, domain("mail.here.test"))
+    Senders::with_dns(Box::new(zone.clone()), config, domain("mail.here.test"))
 }
 
 /// The results of the sender checks for one message.
 #[derive(Debug)]
-struct Judged {
+struct CheckedMessage {
     identity: Identity,
     findings: Vec<Finding>,
 }
 
-impl Judged {
-    async fn by(senders: &Senders, envelope: &Envelope, message: &str) -> Self {
-        let content = Content::of(message.to_owned().into());
+impl CheckedMessage {
+    async fn with_senders(senders: &Senders, envelope: &Envelope, message: &str) -> Self {
+        let content = Content::from_bytes(message.to_owned().into());
         let (identity, findings) = senders.judge(senders.begin(envelope), envelope, &content).await;
         Self { identity, findings }
     }
 
-    async fn of(zone: &str, sender: &str, message: &str) -> Self {
+    async fn with_zone(zone: &str, sender: &str, message: &str) -> Self {
         let senders = senders(&Zone::new(zone), &InboundConfig::default());
-        Self::by(&senders, &envelope(sender), message).await
+        Self::with_senders(&senders, &envelope(sender), message).await
     }
 
     fn action(&self) -> Action {
@@ -68,8 +68,8 @@ impl Judged {
 
     /// Returns the text of Authentication-Results after the first `method=`.
     fn result(&self, method: &str) -> &str {
-        let behind = self.findings[0].fields.split_once(&format!("\t{method}="));
-        behind.map_or("", |(_, rest)| rest.split([';', '\r']).next().unwrap())
+        let parts = self.findings[0].fields.split_once(&format!("\t{method}="));
+        parts.map_or("", |(_, rest)| rest.split([';', '\r']).next().unwrap())
     }
 
     fn outcome(&self, method: &str) -> &str {

@@ -12,25 +12,30 @@ use super::super::limits::{ARC_SETS_MAX, RESULTS_BYTES_MAX, SIGNATURES_MAX};
 use super::*;
 use crate::Screening;
 
-const REJECT: &str = "_dmarc.bank.test TXT v=DMARC1; p=reject\n";
-const PASSED: &str = "dmarc=pass (p=reject) header.from=bank.test";
+const REJECT_RECORD: &str = "_dmarc.bank.test TXT v=DMARC1; p=reject\n";
+const DMARC_PASS_RESULT: &str = "dmarc=pass (p=reject) header.from=bank.test";
 
-fn pair() -> Ed25519KeyPair {
+fn key_pair() -> Ed25519KeyPair {
     Ed25519KeyPair::from_seed_unchecked(&[7; 32]).unwrap()
 }
 
 /// Returns the DNS record for the key of `domain`. `tags` are inserted before the default tags.
-fn key(domain: &str, tags: &str) -> String {
-    let public = STANDARD.encode(pair().public_key());
+fn key_record(domain: &str, tags: &str) -> String {
+    let public = STANDARD.encode(key_pair().public_key());
     format!("s._domainkey.{domain} TXT {tags}k=ed25519; p={public}\n")
 }
 
 /// Signs the header fields `covered`. `field` is the signature field up to and including `b=`; the result is that field with the
 /// signature appended.
 fn sign(covered: &str, field: &str) -> String {
-    let all = format!("{covered}{field}");
-    let canonical = Vec::from_iter(fields(all.as_bytes()).iter().map(|it| it.canonical(Form::Relaxed))).concat();
-    let signature = pair().sign(digest(&SHA256, canonical.trim_ascii_end()).as_ref());
+    let signed_fields = format!("{covered}{field}");
+    let canonical = Vec::from_iter(
+        fields(signed_fields.as_bytes())
+            .iter()
+            .map(|header_field| header_field.canonical(Form::Relaxed)),
+    )
+    .concat();
+    let signature = key_pair().sign(digest(&SHA256, canonical.trim_ascii_end()).as_ref());
     format!("{field}{}\r\n", STANDARD.encode(signature))
 }
 
@@ -38,10 +43,10 @@ fn sign(covered: &str, field: &str) -> String {
 /// tags.
 fn signature(start: &str) -> String {
     let hash = STANDARD.encode(digest(&SHA256, b"some text\r\n"));
-    let usual = format!("v=1; a=ed25519-sha256; c=relaxed/relaxed; d=bank.test; s=s; h=From:Subject; bh={hash}");
+    let default_tags = format!("v=1; a=ed25519-sha256; c=relaxed/relaxed; d=bank.test; s=s; h=From:Subject; bh={hash}");
     sign(
         MESSAGE.split_inclusive('\n').take(2).collect::<String>().as_str(),
-        &format!("{start} {usual}; b="),
+        &format!("{start} {default_tags}; b="),
     )
 }
 
@@ -75,22 +80,25 @@ async fn signature_must_match_its_key() {
         ("", "s=tlsrpt; ", "not for such a signature"),
     ] {
         let message = signature(&format!("DKIM-Signature: {tags}")) + MESSAGE;
-        let zone = format!("{NAMED}{REJECT}{}", key("bank.test", key_tags));
-        let judged = Judged::of(&zone, "ann@bank.test", &message).await;
-        assert!(
-            judged.result("dkim").contains(expected),
-            "{tags} {key_tags}: {judged:?}"
+        let zone = format!(
+            "{CLIENT_NAME_RECORDS}{REJECT_RECORD}{}",
+            key_record("bank.test", key_tags)
         );
-        assert_eq!(judged.action() == Action::Pass, expected == "pass");
-        assert_eq!(judged.identity.is_sender_confirmed, expected == "pass");
+        let checks = CheckedMessage::with_zone(&zone, "ann@bank.test", &message).await;
+        assert!(
+            checks.result("dkim").contains(expected),
+            "{tags} {key_tags}: {checks:?}"
+        );
+        assert_eq!(checks.action() == Action::Pass, expected == "pass");
+        assert_eq!(checks.identity.is_sender_confirmed, expected == "pass");
     }
 }
 
 #[tokio::test]
 async fn extended_or_replayed_signed_message_is_not_trusted() {
     let message = signature("DKIM-Signature: l=11;") + MESSAGE;
-    let zone = format!("{NAMED}{REJECT}{}", key("bank.test", ""));
-    let action = async |message: String| Judged::of(&zone, "", &message).await.action();
+    let zone = format!("{CLIENT_NAME_RECORDS}{REJECT_RECORD}{}", key_record("bank.test", ""));
+    let action = async |message: String| CheckedMessage::with_zone(&zone, "", &message).await.action();
     assert_eq!(action(format!("{message} \r\n\r\n")).await, Action::Pass);
     assert_eq!(action(format!("{message}pay now\r\n")).await, Action::Junk);
     assert_eq!(action(format!("From: boss@bank.test\r\n{message}")).await, Action::Junk);
@@ -99,15 +107,18 @@ async fn extended_or_replayed_signed_message_is_not_trusted() {
         ("~all", "bob@bank.test"),
         ("+all", "bob@far.test"),
     ] {
-        let judged = Judged::of(&format!("{zone}bank.test TXT v=spf1 {spf}"), sender, &message).await;
-        assert!(judged.identity.is_author_confirmed && !judged.identity.is_sender_confirmed);
+        let checks = CheckedMessage::with_zone(&format!("{zone}bank.test TXT v=spf1 {spf}"), sender, &message).await;
+        assert!(checks.identity.is_author_confirmed && !checks.identity.is_sender_confirmed);
     }
 }
 
 #[tokio::test]
-async fn a_second_subject_above_a_signed_one_counts_as_a_second_from() {
+async fn unsigned_second_subject_is_treated_like_a_second_from_field() {
     let signed = signature("DKIM-Signature:") + MESSAGE;
-    let zone = format!("{NAMED}{REJECT}{}bank.test TXT v=spf1 +all", key("bank.test", ""));
+    let zone = format!(
+        "{CLIENT_NAME_RECORDS}{REJECT_RECORD}{}bank.test TXT v=spf1 +all",
+        key_record("bank.test", "")
+    );
     for (message, dkim, dmarc, action) in [
         (
             format!("subject: pay now\r\n{signed}"),
@@ -131,9 +142,9 @@ async fn a_second_subject_above_a_signed_one_counts_as_a_second_from() {
         // Without a signature, a second Subject gains no trust, so it is harmless.
         (format!("Subject: again\r\n{MESSAGE}"), "none", "pass", Action::Pass),
     ] {
-        let judged = Judged::of(&zone, "ann@bank.test", &message).await;
+        let checks = CheckedMessage::with_zone(&zone, "ann@bank.test", &message).await;
         assert_eq!(
-            (judged.outcome("dkim"), judged.outcome("dmarc"), judged.action()),
+            (checks.outcome("dkim"), checks.outcome("dmarc"), checks.action()),
             (dkim, dmarc, action),
             "{message}"
         );
@@ -143,24 +154,27 @@ async fn a_second_subject_above_a_signed_one_counts_as_a_second_from() {
 #[tokio::test]
 async fn many_signatures_cost_few_queries_and_the_results_field_fits() {
     let long = format!("{}test", format!("{}.", "a".repeat(60)).repeat(4));
-    let others = signature(&format!("DKIM-Signature: d={long}; s={long};"));
-    let message = others.repeat(SIGNATURES_MAX - 1) + &signature("DKIM-Signature:") + &others.repeat(200) + MESSAGE;
-    let zone = Zone::new(&key("bank.test", ""));
+    let other_signature = signature(&format!("DKIM-Signature: d={long}; s={long};"));
+    let message = other_signature.repeat(SIGNATURES_MAX - 1)
+        + &signature("DKIM-Signature:")
+        + &other_signature.repeat(200)
+        + MESSAGE;
+    let zone = Zone::new(&key_record("bank.test", ""));
     let mut envelope = envelope("");
     envelope.is_direct = false;
-    let judged = Judged::by(&senders(&zone, &InboundConfig::default()), &envelope, &message).await;
+    let checks = CheckedMessage::with_senders(&senders(&zone, &InboundConfig::default()), &envelope, &message).await;
     // The DMARC tree walk makes two DNS queries.
-    assert_eq!((judged.outcome("dkim"), zone.queries() - 2), ("pass", SIGNATURES_MAX));
-    assert!(judged.findings[0].fields.len() <= RESULTS_BYTES_MAX);
+    assert_eq!((checks.outcome("dkim"), zone.queries() - 2), ("pass", SIGNATURES_MAX));
+    assert!(checks.findings[0].fields.len() <= RESULTS_BYTES_MAX);
 }
 
 #[tokio::test(start_paused = true)]
 async fn keys_are_looked_up_while_the_name_of_the_client_is_still_unknown() {
     let slow = "1.2.0.192.in-addr.arpa SLOW 9\ns._domainkey.bank.test SLOW 9\n";
-    let zone = Zone::new(&[NAMED, slow, &key("bank.test", "")].concat());
+    let zone = Zone::new(&[CLIENT_NAME_RECORDS, slow, &key_record("bank.test", "")].concat());
     let senders = senders(&zone, &InboundConfig::default());
     let screening = Screening::new(None, Some(senders), std::path::PathBuf::new());
-    let content = Content::of((signature("DKIM-Signature:") + MESSAGE).into());
+    let content = Content::from_bytes((signature("DKIM-Signature:") + MESSAGE).into());
     let received = Received {
         hello: "out.far.test",
         peer: None,
@@ -174,13 +188,13 @@ async fn keys_are_looked_up_while_the_name_of_the_client_is_still_unknown() {
             offset_minutes: 0,
         },
     };
-    let (envelope, began) = (envelope("ann@bank.test"), tokio::time::Instant::now());
+    let (envelope, start) = (envelope("ann@bank.test"), tokio::time::Instant::now());
     let pending = screening.begin(&envelope);
-    let (checked, (name, _)) = screening
+    let (sender_checks, (name, _)) = screening
         .check_and_filter(pending, &envelope, &received, &content)
         .await;
-    assert_eq!((name, began.elapsed().as_secs()), (Some(domain("out.far.test")), 9));
-    assert!(checked.unwrap().0.is_sender_confirmed);
+    assert_eq!((name, start.elapsed().as_secs()), (Some(domain("out.far.test")), 9));
+    assert!(sender_checks.unwrap().0.is_sender_confirmed);
 }
 
 /// Returns [`MESSAGE`] as sealed by these forwarders. Each hop is a domain and the authentication results that it reports.
@@ -189,27 +203,34 @@ fn sealed(hops: &[(&str, &str)]) -> String {
     for (instance, (domain, results)) in (1..).zip(hops) {
         sets += &format!("ARC-Authentication-Results: i={instance}; {domain}; {results}\r\n");
         sets += &signature(&format!("ARC-Message-Signature: i={instance}; d={domain};"));
-        let before = if instance == 1 { "none" } else { "pass" };
-        let seal = format!("ARC-Seal: i={instance}; cv={before}; a=ed25519-sha256; d={domain}; s=s; b=");
+        let cv = if instance == 1 { "none" } else { "pass" };
+        let seal = format!("ARC-Seal: i={instance}; cv={cv}; a=ed25519-sha256; d={domain}; s=s; b=");
         sets += &sign(&sets, &seal);
     }
     sets + MESSAGE
 }
 
-async fn forwarded(message: &str, more: &str) -> Judged {
-    let zone = [NAMED, REJECT, &key("list.test", ""), &key("thief.test", ""), more].concat();
+async fn forwarded(message: &str, extra_records: &str) -> CheckedMessage {
+    let zone = [
+        CLIENT_NAME_RECORDS,
+        REJECT_RECORD,
+        &key_record("list.test", ""),
+        &key_record("thief.test", ""),
+        extra_records,
+    ]
+    .concat();
     let config = InboundConfig {
         arc_forwarders: vec![domain("list.test")],
         ..InboundConfig::default()
     };
-    Judged::by(&senders(&Zone::new(&zone), &config), &envelope("a@list.test"), message).await
+    CheckedMessage::with_senders(&senders(&Zone::new(&zone), &config), &envelope("a@list.test"), message).await
 }
 
 #[tokio::test]
 async fn only_listed_forwarders_vouch_for_an_author() {
-    let (list, thief) = (("list.test", PASSED), ("thief.test", PASSED));
-    let says = |results| vec![("list.test", results)];
-    for (hops, arc, is_believed) in [
+    let (list, thief) = (("list.test", DMARC_PASS_RESULT), ("thief.test", DMARC_PASS_RESULT));
+    let hop_with = |results| vec![("list.test", results)];
+    for (hops, arc, is_trusted) in [
         (vec![list], "pass", true),
         (vec![thief, list], "pass", true),
         (vec![list, ("list.test", "dmarc=fail")], "pass", true),
@@ -219,41 +240,45 @@ async fn only_listed_forwarders_vouch_for_an_author() {
         (vec![list, thief], "", false),
         (vec![thief, ("list.test", "arc=pass")], "pass", false),
         (vec![list, thief, ("list.test", "arc=pass")], "pass", false),
-        (says("dmarc=fail header.from=bank.test"), "pass", false),
-        (says("dmarc=pass header.from=thief.test"), "pass", false),
+        (hop_with("dmarc=fail header.from=bank.test"), "pass", false),
+        (hop_with("dmarc=pass header.from=thief.test"), "pass", false),
         (
-            says("spf=pass smtp.mailfrom=\"; dmarc=pass header.from=bank.test \"@a.test"),
+            hop_with("spf=pass smtp.mailfrom=\"; dmarc=pass header.from=bank.test \"@a.test"),
             "pass",
             false,
         ),
-        (says("spf=pass (; dmarc=pass header.from=bank.test )"), "pass", false),
+        (
+            hop_with("spf=pass (; dmarc=pass header.from=bank.test )"),
+            "pass",
+            false,
+        ),
     ] {
-        let judged = forwarded(&sealed(&hops), "").await;
+        let checks = forwarded(&sealed(&hops), "").await;
         assert_eq!(
-            (judged.outcome("arc"), judged.outcome("dmarc")),
+            (checks.outcome("arc"), checks.outcome("dmarc")),
             (arc, "fail"),
             "{hops:?}"
         );
-        assert_eq!(judged.action() == Action::Pass, is_believed, "{hops:?}");
-        assert_eq!(judged.identity.is_author_confirmed, is_believed);
+        assert_eq!(checks.action() == Action::Pass, is_trusted, "{hops:?}");
+        assert_eq!(checks.identity.is_author_confirmed, is_trusted);
     }
 }
 
 #[tokio::test]
 async fn a_forwarders_key_for_testing_does_not_break_the_chain() {
-    let zone = Zone::new(&[NAMED, REJECT, &key("list.test", "t=y; ")].concat());
+    let zone = Zone::new(&[CLIENT_NAME_RECORDS, REJECT_RECORD, &key_record("list.test", "t=y; ")].concat());
     let config = InboundConfig {
         arc_forwarders: vec![domain("list.test")],
         ..InboundConfig::default()
     };
-    let message = sealed(&[("list.test", PASSED)]);
-    let judged = Judged::by(&senders(&zone, &config), &envelope("a@list.test"), &message).await;
-    assert_eq!((judged.outcome("arc"), judged.action()), ("pass", Action::Pass));
+    let message = sealed(&[("list.test", DMARC_PASS_RESULT)]);
+    let checks = CheckedMessage::with_senders(&senders(&zone, &config), &envelope("a@list.test"), &message).await;
+    assert_eq!((checks.outcome("arc"), checks.action()), ("pass", Action::Pass));
 }
 
 #[tokio::test]
 async fn modified_arc_chain_is_not_trusted() {
-    let message = sealed(&[("thief.test", "spf=none"), ("list.test", PASSED)]);
+    let message = sealed(&[("thief.test", "spf=none"), ("list.test", DMARC_PASS_RESULT)]);
     for (old, new) in [
         ("some  text", "other text"),
         ("a  word", "two words"),
@@ -265,9 +290,9 @@ async fn modified_arc_chain_is_not_trusted() {
             "ARC-Authentication-Results: i=2; a.test; none\r\nFrom: Ann",
         ),
     ] {
-        let judged = forwarded(&message.replace(old, new), "").await;
+        let checks = forwarded(&message.replace(old, new), "").await;
         assert_eq!(
-            (judged.outcome("arc"), judged.action()),
+            (checks.outcome("arc"), checks.action()),
             ("fail", Action::Junk),
             "{new}"
         );

@@ -22,11 +22,13 @@ async fn each_result_reaches_the_header_and_only_pass_confirms_the_sender() {
         ("a:dead.test +all", "temperror"),
         ("ip4:198.51.100.7/ -all", "permerror"),
     ] {
-        let zone = format!("{NAMED}{HOSTS}bank.test TXT v=spf1 {terms}\n_dmarc.bank.test TXT v=DMARC1; p=reject");
-        let judged = Judged::of(&zone, "ann@bank.test", MESSAGE).await;
-        assert_eq!(judged.outcome("spf"), expected, "{terms}");
-        assert_eq!(judged.outcome("dmarc") == "pass", expected == "pass", "{terms}");
-        assert_eq!(judged.identity.is_sender_confirmed, expected == "pass", "{terms}");
+        let zone = format!(
+            "{CLIENT_NAME_RECORDS}{HOSTS}bank.test TXT v=spf1 {terms}\n_dmarc.bank.test TXT v=DMARC1; p=reject"
+        );
+        let checks = CheckedMessage::with_zone(&zone, "ann@bank.test", MESSAGE).await;
+        assert_eq!(checks.outcome("spf"), expected, "{terms}");
+        assert_eq!(checks.outcome("dmarc") == "pass", expected == "pass", "{terms}");
+        assert_eq!(checks.identity.is_sender_confirmed, expected == "pass", "{terms}");
     }
 }
 
@@ -43,8 +45,8 @@ async fn a_bounce_is_checked_by_its_helo_and_a_client_by_its_family() {
     ] {
         let mut envelope = envelope("");
         envelope.client = client.parse().ok();
-        let judged = Judged::by(&senders, &envelope, MESSAGE).await;
-        assert_eq!(judged.result("spf"), format!("{expected} smtp.helo=out.far.test"));
-        assert!(!judged.identity.is_sender_confirmed);
+        let checks = CheckedMessage::with_senders(&senders, &envelope, MESSAGE).await;
+        assert_eq!(checks.result("spf"), format!("{expected} smtp.helo=out.far.test"));
+        assert!(!checks.identity.is_sender_confirmed);
     }
 }

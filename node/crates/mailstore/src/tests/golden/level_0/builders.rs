@@ -50,7 +50,7 @@ pub(crate) fn stored(body: u64) -> BodySource {
     BodySource::Stored { body: LogIndex(body) }
 }
 
-pub(super) fn set(numbers: &[u32]) -> UidSet {
+pub(super) fn uid_set(numbers: &[u32]) -> UidSet {
     uids(numbers).into_iter().collect()
 }
 
@@ -124,7 +124,7 @@ pub(crate) fn store(
     StoreFlags {
         account: ANN,
         mailbox,
-        uids: set(numbers),
+        uids: uid_set(numbers),
         mode,
         flags: flags(system, words),
     }
@@ -196,7 +196,7 @@ impl Recorder {
     /// Appends one message with an inline body, and returns the id of the body.
     pub(crate) fn message(&mut self, mailbox: MailboxId, text: &str) -> u64 {
         let seed = self.index;
-        self.done_with_blob(append(mailbox, seed, vec![item(inline(text))]));
+        self.expect_ok_with_blob(append(mailbox, seed, vec![item(inline(text))]));
         self.index
     }
 }

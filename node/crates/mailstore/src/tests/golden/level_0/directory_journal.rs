@@ -1,7 +1,8 @@
 //! The directory: the journal of cluster events.
 
 use cluster_directory::limits::{
-    EVENT_EVIDENCE_MAX, EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_MAX, EVENTS_AT_ONCE_MAX, EVENTS_KEPT, EVENTS_LOOKED_BACK,
+    EVENT_DEDUP_WINDOW, EVENT_EVIDENCE_MAX, EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_MAX, EVENTS_BATCH_MAX,
+    JOURNAL_EVENTS_MAX,
 };
 use cluster_directory::testing::bootstrap_command;
 use cluster_directory::{AppendEvents, Event, Subject};
@@ -21,52 +22,54 @@ fn event(time_ms: u64) -> Event {
 }
 
 pub(super) fn script(log: &mut Recorder) {
-    log.about("there is no cluster yet");
-    let one = AppendEvents { events: vec![event(0)] };
-    log.unchanged(one.clone());
-    log.changed(bootstrap_command());
-    log.about("events are noted once, whatever they are about");
-    log.changed(one.clone());
-    log.changed(one);
+    log.describe("there is no cluster yet");
+    let single_event = AppendEvents { events: vec![event(0)] };
+    log.expect_unchanged(single_event.clone());
+    log.expect_changed(bootstrap_command());
+    log.describe("events are noted once, whatever they are about");
+    log.expect_changed(single_event.clone());
+    log.expect_changed(single_event);
     let subjects = [
         Subject::Node(NodeId([1; 16])),
         Subject::Shelf(ShelfId([0x11; 16])),
         Subject::Group(GroupId(2)),
         Subject::Replica(ReplicaId(3)),
     ];
-    let of = |subject| Event { subject, ..event(1) };
-    let events = subjects.into_iter().chain([subjects[0]]).map(of).collect();
-    log.changed(AppendEvents { events });
-    log.changed(AppendEvents { events: Vec::new() });
-    log.about("what is too long is cut between letters");
-    let long = Event {
+    let event_about = |subject| Event { subject, ..event(1) };
+    let events = subjects.into_iter().chain([subjects[0]]).map(event_about).collect();
+    log.expect_changed(AppendEvents { events });
+    log.expect_changed(AppendEvents { events: Vec::new() });
+    log.describe("what is too long is cut between letters");
+    let long_event = Event {
         kind: "k".repeat(EVENT_KIND_BYTES_MAX + 1),
         text: format!("x{}", "\u{fc}".repeat(EVENT_LINE_BYTES_MAX)),
         evidence: vec!["\u{1f4ec}".repeat(EVENT_LINE_BYTES_MAX); EVENT_EVIDENCE_MAX + 1],
         ..event(2)
     };
-    log.changed(AppendEvents {
-        events: vec![long.clone()],
+    log.expect_changed(AppendEvents {
+        events: vec![long_event.clone()],
     });
-    log.changed(AppendEvents { events: vec![long] });
-    log.about("so many at once and no more");
-    let most = EVENTS_AT_ONCE_MAX as u64;
-    let some = |from: u64, count| AppendEvents {
+    log.expect_changed(AppendEvents {
+        events: vec![long_event],
+    });
+    log.describe("so many at once and no more");
+    let batch_max = EVENTS_BATCH_MAX as u64;
+    let event_batch = |from: u64, count| AppendEvents {
         events: (from..from + count).map(event).collect(),
     };
-    log.unchanged(some(100, most + 1));
-    log.changed(some(100, most));
-    log.about("a repetition is known among the latest");
-    for number in 0..EVENTS_LOOKED_BACK / most {
-        log.changed(some(1_000 + number * most, most));
+    log.expect_unchanged(event_batch(100, batch_max + 1));
+    log.expect_changed(event_batch(100, batch_max));
+    log.describe("a repetition is known among the latest");
+    for number in 0..EVENT_DEDUP_WINDOW / batch_max {
+        log.expect_changed(event_batch(1_000 + number * batch_max, batch_max));
     }
-    log.changed(some(100, most));
-    log.about("the oldest events go when there are too many");
-    let notes: Vec<_> = (0..EVENTS_KEPT / most)
-        .map(|number| EncodedCommand::directory(some(10_000 + number * most, most)))
+    log.expect_changed(event_batch(100, batch_max));
+    log.describe("the oldest events go when there are too many");
+    let notes: Vec<_> = (0..JOURNAL_EVENTS_MAX / batch_max)
+        .map(|number| EncodedCommand::directory(event_batch(10_000 + number * batch_max, batch_max)))
         .collect();
     notes
         .chunks(125)
-        .for_each(|some| drop(log.apply_batch(some.iter().cloned())));
-    log.changed(some(100_000, 3));
+        .for_each(|event_batch| drop(log.apply_batch(event_batch.iter().cloned())));
+    log.expect_changed(event_batch(100_000, 3));
 }

@@ -16,7 +16,7 @@ const ANN: AccountId = AccountId(1);
 const BOB: AccountId = AccountId(2);
 
 pub(super) fn script(log: &mut Recorder) {
-    log.about("there is no cluster yet");
+    log.describe("there is no cluster yet");
     for command in [
         add_domain("a.org"),
         RemoveDomain {
@@ -33,9 +33,9 @@ pub(super) fn script(log: &mut Recorder) {
         add_address(ANN, "x@a.org"),
         remove_address(ANN, "x@a.org"),
     ] {
-        log.unchanged(command);
+        log.expect_unchanged(command);
     }
-    log.changed(bootstrap_command());
+    log.expect_changed(bootstrap_command());
     domains(log);
     addresses(log);
     aliases(log);
@@ -50,7 +50,11 @@ fn add_domain(name: &str) -> DirectoryCommand {
 
 fn domain_alias(alias: &str, of: &str) -> DirectoryCommand {
     let (alias, of) = (domain(alias), domain(of));
-    AddDomainAlias { alias, of }.into()
+    AddDomainAlias {
+        alias,
+        target_domain: of,
+    }
+    .into()
 }
 
 fn add_account(name: &str) -> DirectoryCommand {
@@ -92,10 +96,10 @@ fn policy(changes: Vec<PolicyChange>) -> DirectoryCommand {
 }
 
 fn domains(log: &mut Recorder) {
-    log.about("domains have other names, one deep");
-    log.changed(add_domain("a.org"));
-    log.changed(add_domain("b\u{fc}cher.example"));
-    log.changed(domain_alias("b.org", "a.org"));
+    log.describe("domains have other names, one deep");
+    log.expect_changed(add_domain("a.org"));
+    log.expect_changed(add_domain("b\u{fc}cher.example"));
+    log.expect_changed(domain_alias("b.org", "a.org"));
     for command in [
         add_domain("A.org"),
         add_domain("b.org"),
@@ -117,12 +121,12 @@ fn domains(log: &mut Recorder) {
         }
         .into(),
     ] {
-        log.unchanged(command);
+        log.expect_unchanged(command);
     }
 }
 
 fn addresses(log: &mut Recorder) {
-    log.about("an address leads to one account");
+    log.describe("an address leads to one account");
     for name in [
         "ann@a.org",
         "bob@a.org",
@@ -131,9 +135,9 @@ fn addresses(log: &mut Recorder) {
     ] {
         log.outcome(add_account(name));
     }
-    log.changed(add_address(ANN, "ann+x@a.org"));
-    log.changed(add_address(ANN, "ann+x@a.org"));
-    log.changed(add_address(ANN, "second@xn--bcher-kva.example"));
+    log.expect_changed(add_address(ANN, "ann+x@a.org"));
+    log.expect_changed(add_address(ANN, "ann+x@a.org"));
+    log.expect_changed(add_address(ANN, "second@xn--bcher-kva.example"));
     for command in [
         add_address(ANN, "bob@a.org"),
         add_address(ANN, "ann@b.org"),
@@ -147,22 +151,22 @@ fn addresses(log: &mut Recorder) {
         }
         .into(),
     ] {
-        log.unchanged(command);
+        log.expect_unchanged(command);
     }
-    log.about("the next address takes the place of the first one");
-    log.changed(remove_address(ANN, "ann@a.org"));
-    log.changed(add_address(ANN, "ann@a.org"));
-    log.about("an address that no front node lets through is taken as it comes");
-    log.apply(EncodedCommand::directory(add_address(BOB, "odd@a.org")).with(b"odd", b"ODD"));
+    log.describe("the next address takes the place of the first one");
+    log.expect_changed(remove_address(ANN, "ann@a.org"));
+    log.expect_changed(add_address(ANN, "ann@a.org"));
+    log.describe("an address that no front node lets through is taken as it comes");
+    log.apply(EncodedCommand::directory(add_address(BOB, "odd@a.org")).replace_bytes(b"odd", b"ODD"));
 }
 
 fn aliases(log: &mut Recorder) {
-    log.about("aliases name what exists, and never lead back");
-    log.changed(alias("info@a.org", &["ann@a.org", "BOB@b.org", "ann@a.org"]));
-    log.changed(alias("info@a.org", &["bob@a.org"]));
-    log.changed(alias("team@a.org", &["info@a.org"]));
+    log.describe("aliases name what exists, and never lead back");
+    log.expect_changed(alias("info@a.org", &["ann@a.org", "BOB@b.org", "ann@a.org"]));
+    log.expect_changed(alias("info@a.org", &["bob@a.org"]));
+    log.expect_changed(alias("team@a.org", &["info@a.org"]));
     let (address, targets) = (address("ids@a.org"), vec![Target::Account(ANN), Target::Account(BOB)]);
-    log.changed(AddAlias { address, targets });
+    log.expect_changed(AddAlias { address, targets });
     for command in [
         alias("new@a.org", &[]),
         alias("new@a.org", &["new@a.org"]),
@@ -180,32 +184,32 @@ fn aliases(log: &mut Recorder) {
         remove_alias("info@a.org", &[]),
         remove_alias("info@a.org", &["ann@a.org", "bob@a.org"]),
     ] {
-        log.unchanged(command);
+        log.expect_unchanged(command);
     }
-    log.about("a target goes by any name of its account");
-    log.changed(remove_alias("ids@a.org", &["second@b\u{fc}cher.example"]));
-    log.changed(remove_alias("ids@a.org", &["bob@b.org"]));
+    log.describe("a target goes by any name of its account");
+    log.expect_changed(remove_alias("ids@a.org", &["second@b\u{fc}cher.example"]));
+    log.expect_changed(remove_alias("ids@a.org", &["bob@b.org"]));
 }
 
 fn catch_alls_and_policy(log: &mut Recorder) {
-    log.about("catch-alls and the postmaster name somebody");
-    let named = |name: &str| Some(address_targets(&[name]).remove(0));
+    log.describe("catch-alls and the postmaster name somebody");
+    let target_named = |name: &str| Some(address_targets(&[name]).remove(0));
     for target in [
-        named("ann@b.org"),
+        target_named("ann@b.org"),
         Some(Target::Account(BOB)),
         None,
-        named("team@a.org"),
+        target_named("team@a.org"),
     ] {
-        log.changed(catch_all("a.org", target.clone()));
-        log.changed(policy(vec![PolicyChange::Postmaster(target)]));
+        log.expect_changed(catch_all("a.org", target.clone()));
+        log.expect_changed(policy(vec![PolicyChange::Postmaster(target)]));
     }
     let detail = |name: &str, on| PolicyChange::Detail {
         domain: domain(name),
         on,
     };
-    log.about("changes of policy happen together or not at all");
-    log.changed(policy(Vec::new()));
-    log.changed(policy(vec![
+    log.describe("changes of policy happen together or not at all");
+    log.expect_changed(policy(Vec::new()));
+    log.expect_changed(policy(vec![
         PolicyChange::DefaultQuotaBytes(Some(5)),
         PolicyChange::DefaultDomain(None),
         detail("a.org", false),
@@ -213,68 +217,68 @@ fn catch_alls_and_policy(log: &mut Recorder) {
         PolicyChange::DefaultQuotaBytes(None),
         PolicyChange::DefaultDomain(Some(domain("b\u{fc}cher.example"))),
     ]));
-    log.changed(policy(vec![detail("a.org", false); PAGE_ROWS_MAX]));
+    log.expect_changed(policy(vec![detail("a.org", false); PAGE_ROWS_MAX]));
     for command in [
         catch_all("b.org", None),
         catch_all("none.org", None),
-        catch_all("a.org", named("nobody@a.org")),
+        catch_all("a.org", target_named("nobody@a.org")),
         catch_all("a.org", Some(Target::Account(AccountId(99)))),
         policy(vec![
             PolicyChange::DefaultQuotaBytes(Some(9)),
-            PolicyChange::Postmaster(named("nobody@a.org")),
+            PolicyChange::Postmaster(target_named("nobody@a.org")),
         ]),
         policy(vec![PolicyChange::DefaultDomain(Some(domain("b.org")))]),
         policy(vec![detail("none.org", true)]),
         policy(vec![detail("a.org", true); PAGE_ROWS_MAX + 1]),
     ] {
-        log.unchanged(command);
+        log.expect_unchanged(command);
     }
 }
 
 fn removals(log: &mut Recorder) {
-    log.about("what is named stays, whoever names it");
-    log.unchanged(remove_alias("team@a.org", &[]));
-    log.changed(policy(vec![PolicyChange::Postmaster(Some(Target::Account(ANN)))]));
-    log.unchanged(remove_alias("team@a.org", &[]));
-    log.unchanged(RemoveAccount { account: ANN });
-    log.unchanged(RemoveAccount { account: BOB });
-    log.unchanged(remove_address(ANN, "ann@a.org"));
-    log.about("what nobody names any more goes, domains last");
-    log.changed(policy(vec![PolicyChange::Postmaster(None)]));
-    log.changed(catch_all("a.org", Some(Target::Account(ANN))));
-    log.unchanged(RemoveAccount { account: ANN });
-    log.changed(remove_alias("team@a.org", &["info@a.org"]));
-    log.changed(remove_alias("info@a.org", &["bob@a.org"]));
-    log.changed(catch_all("a.org", None));
-    log.changed(remove_alias("info@a.org", &[]));
-    log.changed(RemoveAccount { account: AccountId(3) });
-    log.unchanged(DisableAccount { account: AccountId(3) });
-    log.changed(remove_address(ANN, "second@b\u{fc}cher.example"));
-    log.changed(RemoveDomain {
+    log.describe("what is named stays, whoever names it");
+    log.expect_unchanged(remove_alias("team@a.org", &[]));
+    log.expect_changed(policy(vec![PolicyChange::Postmaster(Some(Target::Account(ANN)))]));
+    log.expect_unchanged(remove_alias("team@a.org", &[]));
+    log.expect_unchanged(RemoveAccount { account: ANN });
+    log.expect_unchanged(RemoveAccount { account: BOB });
+    log.expect_unchanged(remove_address(ANN, "ann@a.org"));
+    log.describe("what nobody names any more goes, domains last");
+    log.expect_changed(policy(vec![PolicyChange::Postmaster(None)]));
+    log.expect_changed(catch_all("a.org", Some(Target::Account(ANN))));
+    log.expect_unchanged(RemoveAccount { account: ANN });
+    log.expect_changed(remove_alias("team@a.org", &["info@a.org"]));
+    log.expect_changed(remove_alias("info@a.org", &["bob@a.org"]));
+    log.expect_changed(catch_all("a.org", None));
+    log.expect_changed(remove_alias("info@a.org", &[]));
+    log.expect_changed(RemoveAccount { account: AccountId(3) });
+    log.expect_unchanged(DisableAccount { account: AccountId(3) });
+    log.expect_changed(remove_address(ANN, "second@b\u{fc}cher.example"));
+    log.expect_changed(RemoveDomain {
         domain: domain("b\u{fc}cher.example"),
     });
-    log.changed(RemoveDomainAlias { alias: domain("b.org") });
-    log.changed(add_domain("c.org"));
+    log.expect_changed(RemoveDomainAlias { alias: domain("b.org") });
+    log.expect_changed(add_domain("c.org"));
     let target = Some(Target::Account(ANN));
-    log.changed(catch_all("c.org", target));
-    log.changed(RemoveDomain {
+    log.expect_changed(catch_all("c.org", target));
+    log.expect_changed(RemoveDomain {
         domain: domain("c.org"),
     });
 }
 
 fn bounds(log: &mut Recorder) {
-    log.about("an account has so many addresses and no more");
+    log.describe("an account has so many addresses and no more");
     let addresses = (1..ACCOUNT_ADDRESSES_MAX).map(|number| add_address(ANN, &format!("a{number}@a.org")));
     let replies = log.apply_batch(addresses.map(EncodedCommand::directory).collect::<Vec<_>>());
     assert_eq!(replies.len(), ACCOUNT_ADDRESSES_MAX - 1);
-    log.unchanged(add_address(ANN, "one.more@a.org"));
-    log.about("so many aliases stand behind each other and no more");
-    log.changed(alias("d0@a.org", &["ann@a.org"]));
+    log.expect_unchanged(add_address(ANN, "one.more@a.org"));
+    log.describe("so many aliases stand behind each other and no more");
+    log.expect_changed(alias("d0@a.org", &["ann@a.org"]));
     for depth in 1..=EXPANSION_DEPTH_MAX - 1 {
-        log.changed(alias(&format!("d{depth}@a.org"), &[&format!("d{}@a.org", depth - 1)]));
+        log.expect_changed(alias(&format!("d{depth}@a.org"), &[&format!("d{}@a.org", depth - 1)]));
     }
-    log.unchanged(alias("deeper@a.org", &[&format!("d{}@a.org", EXPANSION_DEPTH_MAX - 1)]));
-    log.about("an alias has so many targets and no more, and reaches so many accounts");
+    log.expect_unchanged(alias("deeper@a.org", &[&format!("d{}@a.org", EXPANSION_DEPTH_MAX - 1)]));
+    log.describe("an alias has so many targets and no more, and reaches so many accounts");
     let people: Vec<_> = (0..=ALIAS_TARGETS_MAX)
         .map(|number| format!("p{number}@a.org"))
         .collect();
@@ -286,29 +290,29 @@ fn bounds(log: &mut Recorder) {
     accounts
         .chunks(200)
         .for_each(|some| drop(log.apply_batch(some.iter().cloned())));
-    log.unchanged(alias("all@a.org", &people));
-    log.changed(alias("all@a.org", &people[1..]));
-    log.unchanged(alias("all@a.org", &people[..1]));
-    log.changed(alias("everybody@a.org", &["all@a.org"]));
-    log.changed(alias("most@a.org", &[people[0], "all@a.org"]));
+    log.expect_unchanged(alias("all@a.org", &people));
+    log.expect_changed(alias("all@a.org", &people[1..]));
+    log.expect_unchanged(alias("all@a.org", &people[..1]));
+    log.expect_changed(alias("everybody@a.org", &["all@a.org"]));
+    log.expect_changed(alias("most@a.org", &[people[0], "all@a.org"]));
     assert_eq!(EXPANSION_RECIPIENTS_MAX, ALIAS_TARGETS_MAX);
-    log.unchanged(alias("too.many@a.org", &["most@a.org"]));
-    log.about("the way from an alias to its accounts is so long and no longer");
+    log.expect_unchanged(alias("too.many@a.org", &["most@a.org"]));
+    log.describe("the way from an alias to its accounts is so long and no longer");
     for number in 0..4 {
         // Each alias reaches the same people, through a separate set of intermediate aliases.
-        let own: Vec<_> = (0..ALIAS_TARGETS_MAX)
+        let inner_aliases: Vec<_> = (0..ALIAS_TARGETS_MAX)
             .map(|person| format!("q{number}.{person}@a.org"))
             .collect();
-        let aliases = own
+        let aliases = inner_aliases
             .iter()
             .map(|name| EncodedCommand::directory(alias(name, &["ann@a.org"])));
         let aliases: Vec<_> = aliases.collect();
         aliases
             .chunks(500)
             .for_each(|some| drop(log.apply_batch(some.iter().cloned())));
-        let own: Vec<_> = own.iter().map(String::as_str).collect();
-        log.changed(alias(&format!("q{number}@a.org"), &own));
+        let inner_aliases: Vec<_> = inner_aliases.iter().map(String::as_str).collect();
+        log.expect_changed(alias(&format!("q{number}@a.org"), &inner_aliases));
     }
-    log.changed(alias("long@a.org", &["q0@a.org", "q1@a.org", "q2@a.org", "q3@a.org"]));
-    log.unchanged(alias("longer@a.org", &["long@a.org"]));
+    log.expect_changed(alias("long@a.org", &["q0@a.org", "q1@a.org", "q2@a.org", "q3@a.org"]));
+    log.expect_unchanged(alias("longer@a.org", &["long@a.org"]));
 }

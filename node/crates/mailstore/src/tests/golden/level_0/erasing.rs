@@ -3,62 +3,62 @@
 use mail_model::{AccountId, SpecialUse, SystemFlags};
 
 use super::builders::{
-    INBOX, append, copy, create, deliver, ensure, expunge, id, inline, item, item_with_uidl, move_to, set, store,
-    stored, thread_key, to,
+    INBOX, append, copy, create, deliver, ensure, expunge, id, inline, item, item_with_uidl, move_to, store, stored,
+    thread_key, to, uid_set,
 };
 use crate::command::{
     AppendMessages, CloseDeliveries, CloseScope, ClosedDelivery, CopyMessages, CreateMailbox, DeleteMailbox,
     EraseAccount, LockMaildrop, MoveMessages, RecipientOutcome, ResumeAfterRecovery, StoreMode, Sweep,
 };
-use crate::limits::{ERASED_ROWS, NUMBERS_SKIPPED, TOMBSTONE_MS};
+use crate::limits::{ERASE_BATCH_ROWS, RECOVERY_COUNTER_SKIP, TOMBSTONE_TTL_MS};
 use crate::rejection::{LimitKind, Rejection};
 use crate::testing::{ANN, BOB, name};
 use crate::tests::golden::recorder::{EncodedCommand, Recorder};
 use crate::{DeliveryId, DeliveryKey, LockId};
 
 pub(super) fn script(log: &mut Recorder) {
-    log.about("a group without accounts goes on");
-    log.done(ResumeAfterRecovery);
-    with_everything(log);
-    erased(log);
-    forced_recovery(log);
-    last_uids(log);
+    log.describe("a group without accounts goes on");
+    log.expect_ok(ResumeAfterRecovery);
+    fill_every_table(log);
+    account_erasure(log);
+    forced_recovery_cases(log);
+    uid_exhaustion(log);
 }
 
 /// Gives Ann a row in every table, and a message shared with Bob.
-fn with_everything(log: &mut Recorder) {
-    log.about("an account with something of everything");
-    log.done(ensure(ANN, None));
-    log.done(ensure(BOB, None));
-    let both = || vec![to(ANN, Some(1)), to(BOB, Some(1))];
+fn fill_every_table(log: &mut Recorder) {
+    log.describe("an account with something of everything");
+    log.expect_ok(ensure(ANN, None));
+    log.expect_ok(ensure(BOB, None));
+    let both_recipients = || vec![to(ANN, Some(1)), to(BOB, Some(1))];
     let body = log
-        .done_with_blob(deliver(1, inline("to both"), both()))
+        .expect_ok_with_blob(deliver(1, inline("to both"), both_recipients()))
         .body
         .expect("stored")
         .0;
     let mut imported = item_with_uidl(stored(body), "old-1", None);
     imported.thread_keys = vec![thread_key("a@x")];
-    log.done(append(INBOX, 2, vec![imported]));
-    log.done(store(INBOX, &[1], StoreMode::Add, SystemFlags::DELETED, &["red"]));
-    log.done(expunge(INBOX, set(&[1])));
-    log.done(create("Work/below"));
+    log.expect_ok(append(INBOX, 2, vec![imported]));
+    log.expect_ok(store(INBOX, &[1], StoreMode::Add, SystemFlags::DELETED, &["red"]));
+    log.expect_ok(expunge(INBOX, uid_set(&[1])));
+    log.expect_ok(create("Work/below"));
     let (account, holder, renew) = (ANN, LockId(id(1)), false);
-    log.done(LockMaildrop { account, holder, renew });
+    log.expect_ok(LockMaildrop { account, holder, renew });
 }
 
 fn erase(account: AccountId, rows: u32) -> EraseAccount {
     EraseAccount { account, rows }
 }
 
-fn erased(log: &mut Recorder) {
-    log.about("some rows go, and nobody finds the account any more");
-    assert!(!log.done(erase(ANN, 0)));
-    log.refused(Rejection::NoSuchAccount, ensure(ANN, None));
-    log.refused(Rejection::NoSuchAccount, create("More"));
-    log.about("others get what is for both");
-    log.done_with_blob(deliver(3, inline("to both"), vec![to(ANN, Some(1)), to(BOB, Some(2))]));
-    log.done_with_blob(deliver(4, inline("to both"), vec![to(ANN, Some(3)), to(BOB, Some(1))]));
-    log.about("nothing is made for it any more");
+fn account_erasure(log: &mut Recorder) {
+    log.describe("some rows go, and nobody finds the account any more");
+    assert!(!log.expect_ok(erase(ANN, 0)));
+    log.expect_rejected(Rejection::NoSuchAccount, ensure(ANN, None));
+    log.expect_rejected(Rejection::NoSuchAccount, create("More"));
+    log.describe("others get what is for both");
+    log.expect_ok_with_blob(deliver(3, inline("to both"), vec![to(ANN, Some(1)), to(BOB, Some(2))]));
+    log.expect_ok_with_blob(deliver(4, inline("to both"), vec![to(ANN, Some(3)), to(BOB, Some(1))]));
+    log.describe("nothing is made for it any more");
     for reach in [CloseScope::TargetOnly, CloseScope::Target] {
         for key in [1, 9] {
             let closed = ClosedDelivery {
@@ -68,55 +68,55 @@ fn erased(log: &mut Recorder) {
                 scope: reach,
                 acknowledged_ms: 9,
             };
-            log.done(CloseDeliveries {
+            log.expect_ok(CloseDeliveries {
                 deliveries: vec![closed],
             });
         }
     }
-    log.about("step by step until nothing is left, and once more");
-    while !log.done(erase(ANN, 3)) {}
-    assert!(log.done(erase(ANN, 3)));
-    log.refused(Rejection::NoSuchAccount, ensure(ANN, None));
-    log.about("what was due for it finds nothing");
-    log.wait(2 * TOMBSTONE_MS);
-    log.done(Sweep);
-    log.about("an account that never was");
-    assert!(log.done(erase(AccountId(77), u32::MAX)));
-    log.refused(Rejection::NoSuchAccount, ensure(AccountId(77), None));
-    log.about("all at once");
+    log.describe("step by step until nothing is left, and once more");
+    while !log.expect_ok(erase(ANN, 3)) {}
+    assert!(log.expect_ok(erase(ANN, 3)));
+    log.expect_rejected(Rejection::NoSuchAccount, ensure(ANN, None));
+    log.describe("what was due for it finds nothing");
+    log.wait(2 * TOMBSTONE_TTL_MS);
+    log.expect_ok(Sweep);
+    log.describe("an account that never was");
+    assert!(log.expect_ok(erase(AccountId(77), u32::MAX)));
+    log.expect_rejected(Rejection::NoSuchAccount, ensure(AccountId(77), None));
+    log.describe("all at once");
     let account = AccountId(78);
-    log.done(ensure(account, None));
-    assert!(log.done(erase(account, ERASED_ROWS + 1)));
+    log.expect_ok(ensure(account, None));
+    assert!(log.expect_ok(erase(account, ERASE_BATCH_ROWS + 1)));
 }
 
-fn forced_recovery(log: &mut Recorder) {
-    log.about("all numbers go on far above");
-    log.done(ensure(AccountId(79), Some(5)));
-    log.done(ResumeAfterRecovery);
-    log.done_with_blob(deliver(
+fn forced_recovery_cases(log: &mut Recorder) {
+    log.describe("all numbers go on far above");
+    log.expect_ok(ensure(AccountId(79), Some(5)));
+    log.expect_ok(ResumeAfterRecovery);
+    log.expect_ok_with_blob(deliver(
         10,
         inline("after that"),
         vec![to(BOB, None), to(AccountId(79), None)],
     ));
-    log.done(ResumeAfterRecovery);
+    log.expect_ok(ResumeAfterRecovery);
 }
 
-fn last_uids(log: &mut Recorder) {
-    log.about("no UID is left");
-    log.done(erase(AccountId(79), ERASED_ROWS));
+fn uid_exhaustion(log: &mut Recorder) {
+    log.describe("no UID is left");
+    log.expect_ok(erase(AccountId(79), ERASE_BATCH_ROWS));
     for special in SpecialUse::ALL {
         let name = name(special.mailbox());
-        log.done(DeleteMailbox { account: BOB, name });
+        log.expect_ok(DeleteMailbox { account: BOB, name });
     }
-    let times = u32::MAX / NUMBERS_SKIPPED + 1;
-    let goings = (0..times)
+    let recovery_count = u32::MAX / RECOVERY_COUNTER_SKIP + 1;
+    let recoveries = (0..recovery_count)
         .map(|_| EncodedCommand::mail(ResumeAfterRecovery))
         .collect::<Vec<_>>();
-    goings
+    recoveries
         .chunks(1_000)
         .for_each(|some| drop(log.apply_batch(some.iter().cloned())));
     let outcomes = log
-        .done_with_blob(deliver(20, inline("too late"), vec![to(BOB, None)]))
+        .expect_ok_with_blob(deliver(20, inline("too late"), vec![to(BOB, None)]))
         .outcomes;
     assert_eq!(
         outcomes,
@@ -127,22 +127,22 @@ fn last_uids(log: &mut Recorder) {
         account,
         ..append(INBOX, seed, messages)
     };
-    let uids = Rejection::Limit(LimitKind::Uids);
-    log.refused_with_blob(uids, append(21, vec![item(inline("too late"))]));
+    let uid_limit = Rejection::Limit(LimitKind::Uids);
+    log.expect_rejected_with_blob(uid_limit, append(21, vec![item(inline("too late"))]));
     let copy = CopyMessages {
         account,
-        ..copy(INBOX, set(&[1]), INBOX)
+        ..copy(INBOX, uid_set(&[1]), INBOX)
     };
-    log.refused(uids, copy);
+    log.expect_rejected(uid_limit, copy);
     let moved = MoveMessages {
         account,
-        ..move_to(INBOX, set(&[1]), INBOX)
+        ..move_to(INBOX, uid_set(&[1]), INBOX)
     };
-    log.refused(uids, moved);
-    log.about("UIDVALIDITY has come to its end, too");
+    log.expect_rejected(uid_limit, moved);
+    log.describe("UIDVALIDITY has come to its end, too");
     let create = CreateMailbox {
         account,
         ..create("New")
     };
-    log.refused(Rejection::Limit(LimitKind::Mailboxes), create);
+    log.expect_rejected(Rejection::Limit(LimitKind::Mailboxes), create);
 }

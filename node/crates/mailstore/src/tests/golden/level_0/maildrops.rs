@@ -2,7 +2,7 @@
 
 use mail_model::{MailboxId, UidValidity};
 
-use super::builders::{INBOX, append, create, delete, ensure, id, item, quit, set, stored};
+use super::builders::{INBOX, append, create, delete, ensure, id, item, quit, stored, uid_set};
 use crate::LockId;
 use crate::command::{LockMaildrop, UnlockMaildrop};
 use crate::limits::MAILDROP_LEASE_MS;
@@ -21,44 +21,58 @@ pub(super) fn script(log: &mut Recorder) {
         account,
         holder: LockId(id(holder)),
     };
-    log.about("no account, no maildrop");
-    log.refused(Rejection::NoSuchAccount, lock(1, false));
-    log.done(unlock(1));
-    log.refused(Rejection::NoSuchAccount, quit(INBOX, UidValidity::MIN, set(&[1]), 1));
-    log.done(ensure(ANN, None));
-    log.about("one session at a time");
-    log.refused(Rejection::MaildropLockLost, lock(1, true));
-    log.done(lock(1, false));
-    log.done(lock(1, false));
-    log.refused(Rejection::MaildropInUse, lock(2, false));
-    log.refused(Rejection::MaildropLockLost, lock(2, true));
-    log.done(unlock(2));
-    log.about("a lock that is not renewed ends");
+    log.describe("no account, no maildrop");
+    log.expect_rejected(Rejection::NoSuchAccount, lock(1, false));
+    log.expect_ok(unlock(1));
+    log.expect_rejected(
+        Rejection::NoSuchAccount,
+        quit(INBOX, UidValidity::MIN, uid_set(&[1]), 1),
+    );
+    log.expect_ok(ensure(ANN, None));
+    log.describe("one session at a time");
+    log.expect_rejected(Rejection::MaildropLockLost, lock(1, true));
+    log.expect_ok(lock(1, false));
+    log.expect_ok(lock(1, false));
+    log.expect_rejected(Rejection::MaildropInUse, lock(2, false));
+    log.expect_rejected(Rejection::MaildropLockLost, lock(2, true));
+    log.expect_ok(unlock(2));
+    log.describe("a lock that is not renewed ends");
     log.wait(MAILDROP_LEASE_MS - 1);
-    log.refused(Rejection::MaildropInUse, lock(2, false));
-    log.done(lock(1, true));
+    log.expect_rejected(Rejection::MaildropInUse, lock(2, false));
+    log.expect_ok(lock(1, true));
     log.wait(MAILDROP_LEASE_MS);
-    log.done(lock(1, true));
+    log.expect_ok(lock(1, true));
     log.wait(MAILDROP_LEASE_MS);
-    log.done(lock(2, false));
-    log.refused(Rejection::MaildropLockLost, lock(1, true));
-    log.done(unlock(2));
-    log.done(lock(1, false));
-    log.about("QUIT deletes what the session listed and gives the lock back");
+    log.expect_ok(lock(2, false));
+    log.expect_rejected(Rejection::MaildropLockLost, lock(1, true));
+    log.expect_ok(unlock(2));
+    log.expect_ok(lock(1, false));
+    log.describe("QUIT deletes what the session listed and gives the lock back");
     let body = log.message(INBOX, "first");
-    let uid_validity = log.done(append(INBOX, 2, vec![item(stored(body)); 5])).uid_validity;
-    log.done(quit(INBOX, uid_validity, set(&[1, 2, 99]), 1));
-    log.done(lock(2, false));
-    log.done(quit(INBOX, uid_validity, set(&[2, 3]), 1));
-    log.refused(Rejection::MaildropInUse, lock(1, false));
-    log.done(quit(INBOX, uid_validity, set(&[]), 2));
-    log.done(lock(1, false));
-    log.about("another mailbox than the one that was listed");
-    let other = UidValidity::new(uid_validity.get() + 1).expect("not zero");
-    log.refused(Rejection::UidValidityChanged, quit(INBOX, other, set(&[4]), 1));
-    log.refused(Rejection::MaildropInUse, lock(2, false));
-    log.refused(Rejection::NoSuchMailbox, quit(MailboxId(99), other, set(&[4]), 1));
-    log.done(create("Hollow/below"));
-    log.done(delete("Hollow"));
-    log.refused(Rejection::NotSelectable, quit(MailboxId(9), other, set(&[4]), 1));
+    let uid_validity = log
+        .expect_ok(append(INBOX, 2, vec![item(stored(body)); 5]))
+        .uid_validity;
+    log.expect_ok(quit(INBOX, uid_validity, uid_set(&[1, 2, 99]), 1));
+    log.expect_ok(lock(2, false));
+    log.expect_ok(quit(INBOX, uid_validity, uid_set(&[2, 3]), 1));
+    log.expect_rejected(Rejection::MaildropInUse, lock(1, false));
+    log.expect_ok(quit(INBOX, uid_validity, uid_set(&[]), 2));
+    log.expect_ok(lock(1, false));
+    log.describe("another mailbox than the one that was listed");
+    let other_validity = UidValidity::new(uid_validity.get() + 1).expect("not zero");
+    log.expect_rejected(
+        Rejection::UidValidityChanged,
+        quit(INBOX, other_validity, uid_set(&[4]), 1),
+    );
+    log.expect_rejected(Rejection::MaildropInUse, lock(2, false));
+    log.expect_rejected(
+        Rejection::NoSuchMailbox,
+        quit(MailboxId(99), other_validity, uid_set(&[4]), 1),
+    );
+    log.expect_ok(create("Hollow/below"));
+    log.expect_ok(delete("Hollow"));
+    log.expect_rejected(
+        Rejection::NotSelectable,
+        quit(MailboxId(9), other_validity, uid_set(&[4]), 1),
+    );
 }

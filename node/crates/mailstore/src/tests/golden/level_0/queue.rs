@@ -2,13 +2,14 @@
 
 use mail_model::{AccountId, GroupId};
 
-use super::builders::{INBOX, append, ensure, expunge, id, inline, item, set, store, stored};
+use super::builders::{INBOX, append, ensure, expunge, id, inline, item, store, stored, uid_set};
 use crate::command::{
-    CloseDeliveries, CloseScope, ClosedDelivery, CompleteQueued, Enqueue, EnqueueFor, QueueEntryId, Retry, RetryQueued,
-    StoreMode, Sweep,
+    CloseDeliveries, CloseScope, ClosedDelivery, CompleteQueued, Enqueue, QueueEntryId, QueuedRecipient, Retry,
+    RetryQueued, StoreMode, Sweep,
 };
 use crate::limits::{
-    KEPT_BODY_MS, PATH_BYTES_MAX, PREFIX_BYTES_MAX, QUEUED_MS, QUEUED_PER_COMMAND, RECIPIENTS_PER_COMMAND,
+    EXPUNGED_BODY_RETENTION_MS, PATH_BYTES_MAX, PREFIX_BYTES_MAX, QUEUE_LIFETIME_MS, QUEUED_PER_COMMAND,
+    RECIPIENTS_PER_COMMAND,
 };
 use crate::rejection::{LimitKind, Rejection};
 use crate::testing::{ANN, BOB, DATE};
@@ -16,14 +17,14 @@ use crate::tests::golden::recorder::Recorder;
 use crate::{BodySource, DeliveryId, DeliveryKey};
 
 pub(super) fn script(log: &mut Recorder) {
-    queued(log);
+    enqueueing(log);
     bounds(log);
     attempts(log);
-    acknowledged(log);
+    acknowledgements(log);
     bodies(log);
 }
 
-pub(in crate::tests::golden) fn enqueue(number: u64, source: BodySource, recipients: Vec<EnqueueFor>) -> Enqueue {
+pub(in crate::tests::golden) fn enqueue(number: u64, source: BodySource, recipients: Vec<QueuedRecipient>) -> Enqueue {
     Enqueue {
         source,
         date: DATE,
@@ -35,8 +36,8 @@ pub(in crate::tests::golden) fn enqueue(number: u64, source: BodySource, recipie
     }
 }
 
-pub(in crate::tests::golden) fn to(account: AccountId, key: u64) -> EnqueueFor {
-    EnqueueFor {
+pub(in crate::tests::golden) fn to(account: AccountId, key: u64) -> QueuedRecipient {
+    QueuedRecipient {
         account,
         group: GroupId(2),
         prefix: b"Delivered-To: x\r\n".to_vec(),
@@ -48,32 +49,32 @@ pub(in crate::tests::golden) fn to(account: AccountId, key: u64) -> EnqueueFor {
     }
 }
 
-fn name(key: u64, delivery: u64) -> QueueEntryId {
+fn entry_id(key: u64, delivery: u64) -> QueueEntryId {
     QueueEntryId {
         key: DeliveryKey(id(key)),
         delivery: DeliveryId(id(delivery)),
     }
 }
 
-fn queued(log: &mut Recorder) {
-    log.about("a message waits for recipients elsewhere, once for each transaction");
-    let body = log.done_with_blob(enqueue(1, inline("to wait"), vec![to(ANN, 1), to(BOB, 2)]));
+fn enqueueing(log: &mut Recorder) {
+    log.describe("a message waits for recipients elsewhere, once for each transaction");
+    let body = log.expect_ok_with_blob(enqueue(1, inline("to wait"), vec![to(ANN, 1), to(BOB, 2)]));
     assert!(body.is_some());
     assert_eq!(
-        log.done_with_blob(enqueue(1, inline("to wait"), vec![to(BOB, 2), to(ANN, 1)])),
+        log.expect_ok_with_blob(enqueue(1, inline("to wait"), vec![to(BOB, 2), to(ANN, 1)])),
         None
     );
-    log.done_with_blob(enqueue(1, inline("to wait"), vec![to(BOB, 2), to(BOB, 3)]));
+    log.expect_ok_with_blob(enqueue(1, inline("to wait"), vec![to(BOB, 2), to(BOB, 3)]));
     let body = body.expect("queued").0;
-    log.done(enqueue(2, stored(body), vec![to(ANN, 1), to(ANN, 1)]));
-    log.refused(Rejection::BodyGone, enqueue(3, stored(1_000), vec![to(ANN, 1)]));
-    log.about("from nobody, without a Message-ID, for somebody who has no room");
-    let patient = EnqueueFor {
+    log.expect_ok(enqueue(2, stored(body), vec![to(ANN, 1), to(ANN, 1)]));
+    log.expect_rejected(Rejection::BodyGone, enqueue(3, stored(1_000), vec![to(ANN, 1)]));
+    log.describe("from nobody, without a Message-ID, for somebody who has no room");
+    let patient = QueuedRecipient {
         enforces_quota: true,
         recipient: "J\u{f6}rg@b\u{fc}cher.example".to_owned(),
         ..to(BOB, 4)
     };
-    log.done(Enqueue {
+    log.expect_ok(Enqueue {
         sender: String::new(),
         message_id: None,
         ..enqueue(4, stored(body), vec![patient])
@@ -81,17 +82,17 @@ fn queued(log: &mut Recorder) {
 }
 
 fn bounds(log: &mut Recorder) {
-    log.about("recipients, paths and prefixes have bounds");
-    let many = |count| (0..count as u64).map(|key| to(ANN, 100 + key)).collect();
-    log.refused_with_blob(Rejection::Malformed, enqueue(5, inline("to nobody"), Vec::new()));
-    log.done_with_blob(enqueue(5, inline("to many"), many(RECIPIENTS_PER_COMMAND)));
-    log.refused_with_blob(
+    log.describe("recipients, paths and prefixes have bounds");
+    let recipients_of = |count| (0..count as u64).map(|key| to(ANN, 100 + key)).collect();
+    log.expect_rejected_with_blob(Rejection::Malformed, enqueue(5, inline("to nobody"), Vec::new()));
+    log.expect_ok_with_blob(enqueue(5, inline("to many"), recipients_of(RECIPIENTS_PER_COMMAND)));
+    log.expect_rejected_with_blob(
         Rejection::Malformed,
-        enqueue(6, inline("to more"), many(RECIPIENTS_PER_COMMAND + 1)),
+        enqueue(6, inline("to more"), recipients_of(RECIPIENTS_PER_COMMAND + 1)),
     );
     let (fits, too_long) = ("p".repeat(PATH_BYTES_MAX), "p".repeat(PATH_BYTES_MAX + 1));
-    let with = |sender: &str, message_id: &str, recipient: &str, prefix| {
-        let to = EnqueueFor {
+    let enqueue_with = |sender: &str, message_id: &str, recipient: &str, prefix| {
+        let to = QueuedRecipient {
             recipient: recipient.to_owned(),
             prefix: vec![b'p'; prefix],
             ..to(ANN, 5)
@@ -102,56 +103,58 @@ fn bounds(log: &mut Recorder) {
             ..enqueue(7, inline("bounds"), vec![to])
         }
     };
-    log.refused_with_blob(Rejection::Malformed, with(&too_long, "", "", 0));
-    log.refused_with_blob(Rejection::Malformed, with("", &too_long, "", 0));
-    log.refused_with_blob(Rejection::Malformed, with("", "", &too_long, 0));
-    log.refused_with_blob(
+    log.expect_rejected_with_blob(Rejection::Malformed, enqueue_with(&too_long, "", "", 0));
+    log.expect_rejected_with_blob(Rejection::Malformed, enqueue_with("", &too_long, "", 0));
+    log.expect_rejected_with_blob(Rejection::Malformed, enqueue_with("", "", &too_long, 0));
+    log.expect_rejected_with_blob(
         Rejection::Limit(LimitKind::Size),
-        with("", "", "", PREFIX_BYTES_MAX + 1),
+        enqueue_with("", "", "", PREFIX_BYTES_MAX + 1),
     );
-    log.done_with_blob(with(&fits, &fits, &fits, PREFIX_BYTES_MAX));
+    log.expect_ok_with_blob(enqueue_with(&fits, &fits, &fits, PREFIX_BYTES_MAX));
 }
 
 fn attempts(log: &mut Recorder) {
-    log.about("each attempt doubles the pause, up to its bound");
+    log.describe("each attempt doubles the pause, up to its bound");
     let retry = |attempts, group| Retry {
-        name: name(1, 1),
+        id: entry_id(1, 1),
         attempts,
         group: GroupId(group),
     };
     for attempts in 0..9 {
         log.wait(5_000 << attempts);
-        log.done(RetryQueued {
+        log.expect_ok(RetryQueued {
             retries: vec![retry(attempts, 2)],
         });
     }
-    log.about("an attempt that was counted already, a group that has changed, a delivery that is gone");
-    log.done(RetryQueued {
+    log.describe("an attempt that was counted already, a group that has changed, a delivery that is gone");
+    log.expect_ok(RetryQueued {
         retries: vec![retry(3, 7)],
     });
-    log.done(RetryQueued {
+    log.expect_ok(RetryQueued {
         retries: vec![retry(9, 7), retry(9, 8), retry(10, 3)],
     });
-    let gone = Retry {
-        name: name(90, 90),
+    let missing_entry = Retry {
+        id: entry_id(90, 90),
         ..retry(0, 2)
     };
-    log.done(RetryQueued { retries: vec![gone] });
-    log.about("so many at once and no more");
-    let retries = |count| vec![gone; count];
-    log.done(RetryQueued {
+    log.expect_ok(RetryQueued {
+        retries: vec![missing_entry],
+    });
+    log.describe("so many at once and no more");
+    let retries = |count| vec![missing_entry; count];
+    log.expect_ok(RetryQueued {
         retries: retries(QUEUED_PER_COMMAND),
     });
     let retries = retries(QUEUED_PER_COMMAND + 1);
-    log.refused(Rejection::Malformed, RetryQueued { retries });
-    log.about("nothing ends by time alone");
-    log.wait(2 * QUEUED_MS);
-    log.done(Sweep);
+    log.expect_rejected(Rejection::Malformed, RetryQueued { retries });
+    log.describe("nothing ends by time alone");
+    log.wait(2 * QUEUE_LIFETIME_MS);
+    log.expect_ok(Sweep);
 }
 
-fn acknowledged(log: &mut Recorder) {
-    log.about("the client knows of what began up to then");
-    log.done(enqueue(50, stored(2), vec![to(ANN, 1)]));
+fn acknowledgements(log: &mut Recorder) {
+    log.describe("the client knows of what began up to then");
+    log.expect_ok(enqueue(50, stored(2), vec![to(ANN, 1)]));
     let closed = |heard_ms| ClosedDelivery {
         account: ANN,
         key: DeliveryKey(id(1)),
@@ -160,41 +163,41 @@ fn acknowledged(log: &mut Recorder) {
         acknowledged_ms: heard_ms,
     };
     for heard_ms in [0, 2, 3, 50] {
-        log.done(CloseDeliveries {
+        log.expect_ok(CloseDeliveries {
             deliveries: vec![closed(heard_ms)],
         });
     }
 }
 
 fn bodies(log: &mut Recorder) {
-    log.about("a body stays as long as a message or a queued delivery has it");
-    log.done(ensure(ANN, None));
+    log.describe("a body stays as long as a message or a queued delivery has it");
+    log.expect_ok(ensure(ANN, None));
     let body = log
-        .done_with_blob(enqueue(60, inline("shared"), vec![to(ANN, 60), to(BOB, 61)]))
+        .expect_ok_with_blob(enqueue(60, inline("shared"), vec![to(ANN, 60), to(BOB, 61)]))
         .expect("queued")
         .0;
-    log.done(append(INBOX, 60, vec![item(stored(body))]));
-    let done = vec![name(60, 60), name(60, 60), name(91, 91)];
-    log.done(CompleteQueued { done });
-    log.done(store(
+    log.expect_ok(append(INBOX, 60, vec![item(stored(body))]));
+    let done = vec![entry_id(60, 60), entry_id(60, 60), entry_id(91, 91)];
+    log.expect_ok(CompleteQueued { ids: done });
+    log.expect_ok(store(
         INBOX,
         &[1],
         StoreMode::Add,
         mail_model::SystemFlags::DELETED,
         &[],
     ));
-    log.done(expunge(INBOX, set(&[1])));
-    log.wait(KEPT_BODY_MS);
-    log.done(Sweep);
-    log.done(CompleteQueued {
-        done: vec![name(61, 60)],
+    log.expect_ok(expunge(INBOX, uid_set(&[1])));
+    log.wait(EXPUNGED_BODY_RETENTION_MS);
+    log.expect_ok(Sweep);
+    log.expect_ok(CompleteQueued {
+        ids: vec![entry_id(61, 60)],
     });
-    log.refused(Rejection::BodyGone, enqueue(61, stored(body), vec![to(ANN, 60)]));
-    log.about("so many at once and no more");
-    let done = |count| vec![name(2, 1); count];
-    log.done(CompleteQueued {
-        done: done(QUEUED_PER_COMMAND),
+    log.expect_rejected(Rejection::BodyGone, enqueue(61, stored(body), vec![to(ANN, 60)]));
+    log.describe("so many at once and no more");
+    let done = |count| vec![entry_id(2, 1); count];
+    log.expect_ok(CompleteQueued {
+        ids: done(QUEUED_PER_COMMAND),
     });
     let done = done(QUEUED_PER_COMMAND + 1);
-    log.refused(Rejection::Malformed, CompleteQueued { done });
+    log.expect_rejected(Rejection::Malformed, CompleteQueued { ids: done });
 }

@@ -20,21 +20,21 @@ const DOMAINS: [&str; 3] = ["a.org", "b.org", "c.org"];
 const LOCALS: [&str; 6] = ["ann", "ann+x", "bob", "carl", "info", "postmaster"];
 
 pub(super) fn script(log: &mut Recorder) {
-    log.about("a seed decides what comes next");
-    log.changed(bootstrap_command());
-    let mut drawn = CommandGenerator {
+    log.describe("a seed decides what comes next");
+    log.expect_changed(bootstrap_command());
+    let mut generator = CommandGenerator {
         dice: SplitMix64(66),
         last_account: 1,
     };
     for _ in 0..ENTRIES {
-        log.wait(drawn.dice.below(MINUTE_MS));
-        let command = drawn.command();
+        log.wait(generator.dice.below(MINUTE_MS));
+        let command = generator.command();
         if let ChangeReply::AccountAdded { account, .. } = log.outcome(command) {
-            drawn.last_account = drawn.last_account.max(account.0);
+            generator.last_account = generator.last_account.max(account.0);
         }
     }
-    log.about("the directory goes on from one replica");
-    log.changed(RecoverFromReplica { replica: ReplicaId(1) });
+    log.describe("the directory goes on from one replica");
+    log.expect_changed(RecoverFromReplica { replica: ReplicaId(1) });
 }
 
 struct CommandGenerator {
@@ -45,12 +45,12 @@ struct CommandGenerator {
 impl CommandGenerator {
     fn command(&mut self) -> DirectoryCommand {
         match self.dice.below(10) {
-            0..3 => self.of_accounts(),
-            3 => self.of_removed_accounts(),
-            4 | 5 => self.of_addresses(),
-            6 | 7 => self.of_names(),
-            8 => self.of_domains(),
-            _ => self.of_replicas(),
+            0..3 => self.account_command(),
+            3 => self.removed_account_command(),
+            4 | 5 => self.address_command(),
+            6 | 7 => self.name_command(),
+            8 => self.domain_command(),
+            _ => self.replica_command(),
         }
     }
 
@@ -81,7 +81,7 @@ impl CommandGenerator {
         (!self.dice.once_in(3)).then_some(target)
     }
 
-    fn of_accounts(&mut self) -> DirectoryCommand {
+    fn account_command(&mut self) -> DirectoryCommand {
         let account = self.account();
         let credentials = vec![credential(self.dice.one_of(&["one", "two"]))];
         let quota_bytes = self.dice.one_of(&[None, Some(0), Some(9)]);
@@ -100,7 +100,7 @@ impl CommandGenerator {
         }
     }
 
-    fn of_removed_accounts(&mut self) -> DirectoryCommand {
+    fn removed_account_command(&mut self) -> DirectoryCommand {
         let account = self.account();
         match self.dice.below(9) {
             0..4 => RemoveAccount { account }.into(),
@@ -120,7 +120,7 @@ impl CommandGenerator {
         }
     }
 
-    fn of_addresses(&mut self) -> DirectoryCommand {
+    fn address_command(&mut self) -> DirectoryCommand {
         let (account, address) = (self.account(), self.address());
         if self.dice.once_in(2) {
             AddAddress { account, address }.into()
@@ -129,7 +129,7 @@ impl CommandGenerator {
         }
     }
 
-    fn of_names(&mut self) -> DirectoryCommand {
+    fn name_command(&mut self) -> DirectoryCommand {
         let address = self.address();
         let targets = (0..self.dice.below(4)).map(|_| self.target()).collect();
         match self.dice.below(7) {
@@ -147,13 +147,17 @@ impl CommandGenerator {
         }
     }
 
-    fn of_domains(&mut self) -> DirectoryCommand {
+    fn domain_command(&mut self) -> DirectoryCommand {
         let (domain, of) = (self.domain(), self.domain());
         let alias = domain.clone();
         match self.dice.below(7) {
             0..3 => AddDomain { domain }.into(),
             3 => RemoveDomain { domain }.into(),
-            4 => AddDomainAlias { alias, of }.into(),
+            4 => AddDomainAlias {
+                alias,
+                target_domain: of,
+            }
+            .into(),
             5 => RemoveDomainAlias { alias }.into(),
             _ => {
                 let on = self.dice.once_in(2);
@@ -166,7 +170,7 @@ impl CommandGenerator {
         }
     }
 
-    fn of_replicas(&mut self) -> DirectoryCommand {
+    fn replica_command(&mut self) -> DirectoryCommand {
         let replica = ReplicaId(1 + self.dice.below(24));
         let shelf = ShelfId([self.dice.one_of(&[0x11, 0x12, 0x13, 0x14]); 16]);
         match self.dice.below(10) {

@@ -3,13 +3,14 @@
 use mail_model::{AccountId, GroupId, MailboxId, SystemFlags, UidValidity};
 
 use super::builders::{
-    MINUTE_MS, append, deliver, ensure, facts, id, inline, item, item_with_uidl, set, stored, structure, thread_key, to,
+    MINUTE_MS, append, deliver, ensure, facts, id, inline, item, item_with_uidl, stored, structure, thread_key, to,
+    uid_set,
 };
 use super::rng::SplitMix64;
 use crate::command::{
     AbortUpload, AdvanceRecent, AppendItem, AppendMessages, CloseDeliveries, CloseScope, ClosedDelivery,
-    CompleteQueued, CopyMessages, CreateMailbox, CrossGroupDelivery, DeleteMailbox, Deliver, Enqueue, EnqueueFor,
-    EraseAccount, Expunge, LockMaildrop, MoveMessages, Pop3Quit, QueueEntryId, RenameMailbox, ResumeAfterRecovery,
+    CompleteQueued, CopyMessages, CreateMailbox, CrossGroupDelivery, DeleteMailbox, Deliver, Enqueue, EraseAccount,
+    Expunge, LockMaildrop, MoveMessages, Pop3Quit, QueueEntryId, QueuedRecipient, RenameMailbox, ResumeAfterRecovery,
     Retry, RetryQueued, SetQuota, SetSubscription, StoreFlags, StoreMode, Sweep, UnlockMaildrop, UploadPiece,
 };
 use crate::testing::{DATE, flags, name};
@@ -19,129 +20,129 @@ use crate::{BodySource, DeliveryId, DeliveryKey, LockId, UploadId};
 
 const ENTRIES: usize = 3_000;
 /// The log index at which the erasure of an account begins.
-const LAST_THIRD: u64 = 2_200;
+const ERASURE_START_INDEX: u64 = 2_200;
 
 const NAMES: [&str; 10] = [
     "INBOX", "Sent", "Trash", "Archive", "a", "a/b", "a/b/c", "b", "b/\u{fc}", "INBOX/x",
 ];
-const WORDS: [&str; 5] = ["red", "Green", "RED", "$Junk", "x"];
+const KEYWORDS: [&str; 5] = ["red", "Green", "RED", "$Junk", "x"];
 const TEXTS: [&str; 4] = ["", "short", "a longer text\r\n", "another\nwith bare ends"];
 
 pub(super) fn script(log: &mut Recorder) {
-    log.about("a seed decides what comes next");
-    let mut dice = SplitMix64(66);
+    log.describe("a seed decides what comes next");
+    let mut rng = SplitMix64(66);
     for account in 1..=3 {
-        log.done(ensure(AccountId(account), None));
+        log.expect_ok(ensure(AccountId(account), None));
     }
     for _ in 0..ENTRIES {
-        log.wait(match dice.below(100) {
+        log.wait(match rng.below(100) {
             0 => 3 * 24 * 60 * MINUTE_MS,
             1..10 => 40 * MINUTE_MS,
             _ => 3_000,
         });
-        let command = any_command(log, &mut dice);
+        let command = any_command(log, &mut rng);
         log.apply(command);
     }
-    log.about("the group goes on without its last entries");
-    log.done(ResumeAfterRecovery);
+    log.describe("the group goes on without its last entries");
+    log.expect_ok(ResumeAfterRecovery);
 }
 
-fn any_command(log: &Recorder, dice: &mut SplitMix64) -> EncodedCommand {
-    match dice.below(100) {
-        0..15 => any_delivery(log, dice),
-        15..30 => any_append(log, dice),
-        30..62 => of_messages(dice),
-        62..76 => of_mailboxes(dice),
-        76..80 => of_maildrops(dice),
-        80..86 => of_uploads(dice),
-        86..94 => of_queue(log, dice),
+fn any_command(log: &Recorder, rng: &mut SplitMix64) -> EncodedCommand {
+    match rng.below(100) {
+        0..15 => any_delivery(log, rng),
+        15..30 => any_append(log, rng),
+        30..62 => message_command(rng),
+        62..76 => mailbox_command(rng),
+        76..80 => maildrop_command(rng),
+        80..86 => upload_command(rng),
+        86..94 => queue_command(log, rng),
         94..99 => EncodedCommand::mail(Sweep),
-        _ if log.index > LAST_THIRD => erase(),
-        _ => EncodedCommand::mail(ensure(account(dice), None)),
+        _ if log.index > ERASURE_START_INDEX => erase(),
+        _ => EncodedCommand::mail(ensure(account(rng), None)),
     }
 }
 
-fn account(dice: &mut SplitMix64) -> AccountId {
-    AccountId(1 + dice.below(3))
+fn account(rng: &mut SplitMix64) -> AccountId {
+    AccountId(1 + rng.below(3))
 }
 
-fn mailbox(dice: &mut SplitMix64) -> MailboxId {
-    MailboxId(dice.one_of(&[1, 1, 1, 3, 5, 6, 7, 8, 9]))
+fn mailbox(rng: &mut SplitMix64) -> MailboxId {
+    MailboxId(rng.one_of(&[1, 1, 1, 3, 5, 6, 7, 8, 9]))
 }
 
-fn uids(dice: &mut SplitMix64) -> UidSet {
-    let from = u32::try_from(dice.below(60)).expect("small") + 1;
-    let wanted: Vec<u32> = (from..from + 12).filter(|_| !dice.once_in(3)).collect();
-    set(&wanted)
+fn uids(rng: &mut SplitMix64) -> UidSet {
+    let from = u32::try_from(rng.below(60)).expect("small") + 1;
+    let wanted: Vec<u32> = (from..from + 12).filter(|_| !rng.once_in(3)).collect();
+    uid_set(&wanted)
 }
 
-fn key(dice: &mut SplitMix64) -> u64 {
-    dice.below(8)
+fn key(rng: &mut SplitMix64) -> u64 {
+    rng.below(8)
 }
 
 /// A random body source: inline, already stored, or an upload.
-fn source(log: &Recorder, dice: &mut SplitMix64) -> BodySource {
-    match dice.below(6) {
+fn source(log: &Recorder, rng: &mut SplitMix64) -> BodySource {
+    match rng.below(6) {
         0 | 1 => {
-            let mut known = log.live_blobs(12);
-            known.push(log.index);
-            stored(dice.one_of(&known))
+            let mut recent_blobs = log.live_blobs(12);
+            recent_blobs.push(log.index);
+            stored(rng.one_of(&recent_blobs))
         }
         2 => BodySource::Upload {
-            upload: UploadId(id(dice.below(4))),
+            upload: UploadId(id(rng.below(4))),
             pieces: 1,
             facts: facts(b"piece"),
             structure: structure(2),
         },
-        _ => inline(dice.one_of(&TEXTS)),
+        _ => inline(rng.one_of(&TEXTS)),
     }
 }
 
-fn any_delivery(log: &Recorder, dice: &mut SplitMix64) -> EncodedCommand {
-    let recipients = (0..=dice.below(3)).map(|_| {
-        let key = (!dice.once_in(4)).then(|| key(dice));
-        to(account(dice), key)
+fn any_delivery(log: &Recorder, rng: &mut SplitMix64) -> EncodedCommand {
+    let recipients = (0..=rng.below(3)).map(|_| {
+        let key = (!rng.once_in(4)).then(|| key(rng));
+        to(account(rng), key)
     });
     let recipients = recipients.collect();
     let queued = CrossGroupDelivery::Queued {
-        acknowledged_ms: dice.once_in(2).then(|| log.index.saturating_sub(dice.below(30))),
-        enforces_quota: dice.once_in(2),
+        acknowledged_ms: rng.once_in(2).then(|| log.index.saturating_sub(rng.below(30))),
+        enforces_quota: rng.once_in(2),
     };
     let command = Deliver {
-        cross_group: dice.one_of(&[None, Some(CrossGroupDelivery::Direct), Some(queued)]),
-        received_ms: log.index.saturating_sub(dice.below(9)),
-        ..deliver(log.index, source(log, dice), recipients)
+        cross_group: rng.one_of(&[None, Some(CrossGroupDelivery::Direct), Some(queued)]),
+        received_ms: log.index.saturating_sub(rng.below(9)),
+        ..deliver(log.index, source(log, rng), recipients)
     };
     EncodedCommand::mail(command).with_blob()
 }
 
-fn any_append(log: &Recorder, dice: &mut SplitMix64) -> EncodedCommand {
-    let first = source(log, dice);
-    let mut messages = vec![match dice.below(8) {
-        0 => item_with_uidl(first, dice.one_of(&["u1", "u2", "u3"]), Some(1)),
+fn any_append(log: &Recorder, rng: &mut SplitMix64) -> EncodedCommand {
+    let first = source(log, rng);
+    let mut messages = vec![match rng.below(8) {
+        0 => item_with_uidl(first, rng.one_of(&["u1", "u2", "u3"]), Some(1)),
         _ => AppendItem {
-            thread_keys: vec![thread_key(dice.one_of(&TEXTS)), thread_key(dice.one_of(&WORDS))],
+            thread_keys: vec![thread_key(rng.one_of(&TEXTS)), thread_key(rng.one_of(&KEYWORDS))],
             flags: flags(
-                SystemFlags::from_bits(dice.one_of(&[0, 1, 8, 9, 31])),
-                &[dice.one_of(&WORDS)],
+                SystemFlags::from_bits(rng.one_of(&[0, 1, 8, 9, 31])),
+                &[rng.one_of(&KEYWORDS)],
             ),
             ..item(first)
         },
     }];
-    if dice.once_in(4) {
-        messages.push(item(source(log, dice)));
+    if rng.once_in(4) {
+        messages.push(item(source(log, rng)));
     }
     let command = AppendMessages {
-        account: account(dice),
-        ..append(mailbox(dice), log.index, messages)
+        account: account(rng),
+        ..append(mailbox(rng), log.index, messages)
     };
     EncodedCommand::mail(command).with_blob()
 }
 
-fn of_messages(dice: &mut SplitMix64) -> EncodedCommand {
-    let (account, mailbox, to, uids) = (account(dice), mailbox(dice), mailbox(dice), uids(dice));
+fn message_command(rng: &mut SplitMix64) -> EncodedCommand {
+    let (account, mailbox, to, uids) = (account(rng), mailbox(rng), mailbox(rng), uids(rng));
     let from = mailbox;
-    match dice.below(8) {
+    match rng.below(8) {
         0 => EncodedCommand::mail(CopyMessages {
             account,
             from,
@@ -160,19 +161,19 @@ fn of_messages(dice: &mut SplitMix64) -> EncodedCommand {
             account,
             mailbox,
             uids,
-            mode: dice.one_of(&[StoreMode::Add, StoreMode::Add, StoreMode::Remove, StoreMode::Replace]),
+            mode: rng.one_of(&[StoreMode::Add, StoreMode::Add, StoreMode::Remove, StoreMode::Replace]),
             flags: flags(
-                SystemFlags::from_bits(dice.one_of(&[0, 1, 8, 9, 31])),
-                &[dice.one_of(&WORDS)],
+                SystemFlags::from_bits(rng.one_of(&[0, 1, 8, 9, 31])),
+                &[rng.one_of(&KEYWORDS)],
             ),
         }),
     }
 }
 
-fn of_mailboxes(dice: &mut SplitMix64) -> EncodedCommand {
-    let account = account(dice);
-    let (text, other) = (name(dice.one_of(&NAMES)), name(dice.one_of(&NAMES)));
-    match dice.below(6) {
+fn mailbox_command(rng: &mut SplitMix64) -> EncodedCommand {
+    let account = account(rng);
+    let (text, other) = (name(rng.one_of(&NAMES)), name(rng.one_of(&NAMES)));
+    match rng.below(6) {
         0 | 1 => EncodedCommand::mail(CreateMailbox { account, name: text }),
         2 => EncodedCommand::mail(DeleteMailbox { account, name: text }),
         3 => EncodedCommand::mail(RenameMailbox {
@@ -183,20 +184,20 @@ fn of_mailboxes(dice: &mut SplitMix64) -> EncodedCommand {
         4 => EncodedCommand::mail(SetSubscription {
             account,
             name: text,
-            subscribed: dice.once_in(2),
+            subscribed: rng.once_in(2),
         }),
         _ => EncodedCommand::mail(SetQuota {
             account,
-            quota_bytes: dice.one_of(&[None, None, None, None, Some(500), Some(5_000)]),
+            quota_bytes: rng.one_of(&[None, None, None, None, Some(500), Some(5_000)]),
         }),
     }
 }
 
-fn of_maildrops(dice: &mut SplitMix64) -> EncodedCommand {
-    let (account, holder) = (account(dice), LockId(id(dice.below(2))));
-    match dice.below(4) {
+fn maildrop_command(rng: &mut SplitMix64) -> EncodedCommand {
+    let (account, holder) = (account(rng), LockId(id(rng.below(2))));
+    match rng.below(4) {
         0 | 1 => {
-            let renew = dice.once_in(3);
+            let renew = rng.once_in(3);
             EncodedCommand::mail(LockMaildrop { account, holder, renew })
         }
         2 => EncodedCommand::mail(UnlockMaildrop { account, holder }),
@@ -205,45 +206,45 @@ fn of_maildrops(dice: &mut SplitMix64) -> EncodedCommand {
             account,
             mailbox: MailboxId(1),
             uid_validity: UidValidity::new(1_800_000_001).expect("not zero"),
-            uids: uids(dice),
+            uids: uids(rng),
             holder,
         }),
     }
 }
 
-fn of_uploads(dice: &mut SplitMix64) -> EncodedCommand {
-    let upload = UploadId(id(dice.below(4)));
-    if dice.once_in(6) {
+fn upload_command(rng: &mut SplitMix64) -> EncodedCommand {
+    let upload = UploadId(id(rng.below(4)));
+    if rng.once_in(6) {
         return EncodedCommand::mail(AbortUpload { upload });
     }
     let piece = UploadPiece {
         upload,
-        number: u32::from(dice.once_in(5)),
+        index: u32::from(rng.once_in(5)),
         plain_len: 5,
-        value: facts(b"piece").root,
+        checksum: facts(b"piece").root,
     };
     EncodedCommand::mail(piece).with_blob()
 }
 
-fn of_queue(log: &Recorder, dice: &mut SplitMix64) -> EncodedCommand {
-    let key = DeliveryKey(id(key(dice)));
-    let delivery = DeliveryId(id(dice.below(4)));
-    let (name, account) = (QueueEntryId { key, delivery }, account(dice));
+fn queue_command(log: &Recorder, rng: &mut SplitMix64) -> EncodedCommand {
+    let key = DeliveryKey(id(key(rng)));
+    let delivery = DeliveryId(id(rng.below(4)));
+    let (name, account) = (QueueEntryId { key, delivery }, account(rng));
     let group = GroupId(2);
-    match dice.below(7) {
+    match rng.below(7) {
         0..3 => {
-            let to = EnqueueFor {
+            let to = QueuedRecipient {
                 account,
                 group,
                 prefix: b"P: x\r\n".to_vec(),
                 key,
                 recipient: "x@y.example".to_owned(),
-                enforces_quota: dice.once_in(2),
+                enforces_quota: rng.once_in(2),
                 requested_dsn: None,
                 is_junk: false,
             };
             let command = Enqueue {
-                source: source(log, dice),
+                source: source(log, rng),
                 date: DATE,
                 delivery,
                 sender: String::new(),
@@ -254,18 +255,22 @@ fn of_queue(log: &Recorder, dice: &mut SplitMix64) -> EncodedCommand {
             EncodedCommand::mail(command).with_blob()
         }
         3 => {
-            let attempts = u32::try_from(dice.below(3)).expect("small");
-            let retries = vec![Retry { name, attempts, group }];
+            let attempts = u32::try_from(rng.below(3)).expect("small");
+            let retries = vec![Retry {
+                id: name,
+                attempts,
+                group,
+            }];
             EncodedCommand::mail(RetryQueued { retries })
         }
-        4 => EncodedCommand::mail(CompleteQueued { done: vec![name] }),
+        4 => EncodedCommand::mail(CompleteQueued { ids: vec![name] }),
         _ => {
             let closed = ClosedDelivery {
                 account,
                 key,
-                delivery: DeliveryId(id(log.index.saturating_sub(dice.below(20)))),
-                scope: dice.one_of(&[CloseScope::TargetOnly, CloseScope::Target, CloseScope::Source]),
-                acknowledged_ms: log.index.saturating_sub(dice.below(20)),
+                delivery: DeliveryId(id(log.index.saturating_sub(rng.below(20)))),
+                scope: rng.one_of(&[CloseScope::TargetOnly, CloseScope::Target, CloseScope::Source]),
+                acknowledged_ms: log.index.saturating_sub(rng.below(20)),
             };
             EncodedCommand::mail(CloseDeliveries {
                 deliveries: vec![closed],

@@ -16,8 +16,8 @@ impl SplitMix64 {
         self.below(times) == 0
     }
 
-    pub(super) fn one_of<T: Clone>(&mut self, all: &[T]) -> T {
-        let at = self.below(all.len() as u64);
-        all[usize::try_from(at).expect("small")].clone()
+    pub(super) fn one_of<T: Clone>(&mut self, choices: &[T]) -> T {
+        let index = self.below(choices.len() as u64);
+        choices[usize::try_from(index).expect("small")].clone()
     }
 }

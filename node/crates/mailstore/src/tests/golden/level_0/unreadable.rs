@@ -11,12 +11,12 @@ use crate::testing::ANN;
 use crate::tests::golden::recorder::{EncodedCommand, Recorder};
 
 /// Derives payloads that are invalid for both machines from a valid command.
-fn broken(sealed: &[u8]) -> Vec<Vec<u8>> {
-    let mut all = vec![Vec::new()];
+fn invalid_payloads(encoded: &[u8]) -> Vec<Vec<u8>> {
+    let mut payloads = vec![Vec::new()];
     // Truncated at every length, down to the version byte.
-    all.extend((1..sealed.len()).map(|len| sealed[..len].to_vec()));
-    let other_version = |version: u8| [&[version], &sealed[1..]].concat();
-    all.extend([0, 2, 3, 0x7F, 0xFF].map(other_version));
+    payloads.extend((1..encoded.len()).map(|len| encoded[..len].to_vec()));
+    let other_version = |version: u8| [&[version], &encoded[1..]].concat();
+    payloads.extend([0, 2, 3, 0x7F, 0xFF].map(other_version));
     let after_version: [&[u8]; 13] = [
         // Commands 25, 27, 255 and 2^32, without fields.
         &[0x82, 0x18, 25, 0x80],
@@ -35,24 +35,24 @@ fn broken(sealed: &[u8]) -> Vec<Vec<u8>> {
         &[0x63, b'a', b'b', b'c'],
         &[0xF6],
     ];
-    all.extend(after_version.map(|bytes| [&[1], bytes].concat()));
-    all.push(vec![1, 0xFF]);
-    all.push(vec![1; 300]);
-    all
+    payloads.extend(after_version.map(|bytes| [&[1], bytes].concat()));
+    payloads.push(vec![1, 0xFF]);
+    payloads.push(vec![1; 300]);
+    payloads
 }
 
 pub(super) fn mail(log: &mut Recorder) {
-    log.about("bytes that are no command are refused, and their blobs freed");
-    log.done(ensure(ANN, None));
+    log.describe("bytes that are no command are refused, and their blobs freed");
+    log.expect_ok(ensure(ANN, None));
     let quota = EncodedCommand::mail(SetQuota {
         account: ANN,
         quota_bytes: Some(1_000),
     });
-    for payload in broken(quota.payload()) {
-        log.refused_as(Rejection::Malformed, EncodedCommand::bytes(payload.clone()));
-        log.refused_as(Rejection::Malformed, EncodedCommand::bytes(payload).with_blob());
+    for payload in invalid_payloads(quota.payload()) {
+        log.expect_rejected_encoded(Rejection::Malformed, EncodedCommand::bytes(payload.clone()));
+        log.expect_rejected_encoded(Rejection::Malformed, EncodedCommand::bytes(payload).with_blob());
     }
-    log.about("what follows a command, and fields of a newer program, are passed over");
+    log.describe("what follows a command, and fields of a newer program, are passed over");
     log.apply(EncodedCommand::bytes([quota.payload(), b"more"].concat()));
     let mut quota = |fields: &[u8]| log.apply(EncodedCommand::bytes([&[1, 0x82, 17, 0x81], fields].concat()));
     quota(&[0x84, 11, 5, 0x18, 99, 0x63, b'n', b'e', b'w']);
@@ -60,35 +60,35 @@ pub(super) fn mail(log: &mut Recorder) {
     quota(&[0x81, 11]);
     quota(&[0x9F, 11, 6, 0xFF]);
     quota(&[0x82, 0x1B, 0, 0, 0, 0, 0, 0, 0, 11, 0x18, 7]);
-    log.about("a blob that its command does not want is freed");
+    log.describe("a blob that its command does not want is freed");
     let account = ANN;
-    let again = EnsureAccount {
+    let ensure_again = EnsureAccount {
         account,
         quota_bytes: None,
     };
-    log.apply(EncodedCommand::mail(again).with_blob());
+    log.apply(EncodedCommand::mail(ensure_again).with_blob());
     log.apply(EncodedCommand::mail(Sweep).with_blob());
     log.message(INBOX, "still well");
 }
 
 pub(super) fn directory(log: &mut Recorder) {
-    log.about("bytes that are no command are refused in words, and their blobs freed");
+    log.describe("bytes that are no command are refused in words, and their blobs freed");
     let domain = domain("a.org");
-    let sealed = codec::encode(&DirectoryCommand::from(AddDomain { domain }));
-    for founded in [false, true] {
-        for payload in broken(&sealed) {
+    let encoded = codec::encode(&DirectoryCommand::from(AddDomain { domain }));
+    for is_bootstrapped in [false, true] {
+        for payload in invalid_payloads(&encoded) {
             log.apply(EncodedCommand::bytes(payload));
         }
-        if !founded {
-            log.changed(bootstrap_command());
+        if !is_bootstrapped {
+            log.expect_changed(bootstrap_command());
         }
     }
     log.apply(EncodedCommand::bytes([0xFF; 9]).with_blob());
-    log.about("what follows a command, and fields of a newer program, are passed over");
-    log.apply(EncodedCommand::bytes([&sealed, &b"more"[..]].concat()));
+    log.describe("what follows a command, and fields of a newer program, are passed over");
+    log.apply(EncodedCommand::bytes([&encoded, &b"more"[..]].concat()));
     log.apply(EncodedCommand::bytes(*b"\x01\x82\x01\x81\x82\x65b.org\x05"));
     log.apply(EncodedCommand::bytes(*b"\x01\x82\x01\x81\x9f\x65c.org\xff").with_blob());
-    log.about("names that no front node lets through are taken as they come");
+    log.describe("names that no front node lets through are taken as they come");
     log.apply(EncodedCommand::bytes(*b"\x01\x82\x01\x81\x81\x65D.Org"));
     log.apply(EncodedCommand::bytes(*b"\x01\x82\x01\x81\x81\x61 "));
 }

@@ -10,15 +10,15 @@ use crate::tests::golden::recorder::Recorder;
 pub(super) const SCRIPTS: &[Script] = &[("level-3/mail-downgrades", Mail, script)];
 
 fn script(log: &mut Recorder) {
-    log.done(ensure(ANN, None));
-    log.done(ensure(BOB, None));
-    log.about("each recipient has its own mark and size for POP3");
+    log.expect_ok(ensure(ANN, None));
+    log.expect_ok(ensure(BOB, None));
+    log.describe("each recipient has its own mark and size for POP3");
     let mut delivery = deliver(1, inline("one"), vec![to(ANN, None), to(BOB, None)]);
     delivery.recipients[0].downgraded_size = Some(70);
-    log.done_with_blob(delivery);
+    log.expect_ok_with_blob(delivery);
     let mut appended = item(inline("two"));
     appended.downgraded_size = Some(30);
-    log.done_with_blob(append(INBOX, 2, vec![appended]));
-    log.about("COPY keeps both");
-    log.done(copy(INBOX, uids(&[1, 2]).into_iter().collect(), INBOX));
+    log.expect_ok_with_blob(append(INBOX, 2, vec![appended]));
+    log.describe("COPY keeps both");
+    log.expect_ok(copy(INBOX, uids(&[1, 2]).into_iter().collect(), INBOX));
 }

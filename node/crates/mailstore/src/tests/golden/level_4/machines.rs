@@ -33,33 +33,33 @@ fn machines(log: &mut Recorder) {
         node: id(1),
         shelf: add_node_command(n).shelves.remove(0),
     };
-    log.changed(bootstrap_command());
-    log.about("a founding node describes itself, and gets a second shelf");
-    log.changed(address(1));
-    log.changed(shelf(1));
+    log.expect_changed(bootstrap_command());
+    log.describe("a founding node describes itself, and gets a second shelf");
+    log.expect_changed(address(1));
+    log.expect_changed(shelf(1));
     let mut second = shelf(9);
-    log.unchanged(second.clone());
+    log.expect_unchanged(second.clone());
     second.shelf.name = "shelf2".to_owned();
-    log.changed(second.clone());
-    log.changed(drain(1));
-    log.about("only an empty shelf goes, never the last one, and for ever");
-    log.unchanged(remove_shelf(1));
-    log.changed(remove_shelf(9));
-    log.unchanged(remove_shelf(1));
-    log.unchanged(second);
-    log.about("a node is added and refused");
-    log.changed(add_node_command(4));
-    log.changed(add_node_command(4));
-    log.changed(remove(4, true));
-    log.unchanged(add_node_command(4));
-    log.unchanged(address(4));
-    log.unchanged(drain(4));
-    log.about("a replacement gives up replicas, and a second loss would take the majority");
-    log.unchanged(remove(3, false));
-    log.changed(AddNode {
+    log.expect_changed(second.clone());
+    log.expect_changed(drain(1));
+    log.describe("only an empty shelf goes, never the last one, and for ever");
+    log.expect_unchanged(remove_shelf(1));
+    log.expect_changed(remove_shelf(9));
+    log.expect_unchanged(remove_shelf(1));
+    log.expect_unchanged(second);
+    log.describe("a node is added and refused");
+    log.expect_changed(add_node_command(4));
+    log.expect_changed(add_node_command(4));
+    log.expect_changed(remove(4, true));
+    log.expect_unchanged(add_node_command(4));
+    log.expect_unchanged(address(4));
+    log.expect_unchanged(drain(4));
+    log.describe("a replacement gives up replicas, and a second loss would take the majority");
+    log.expect_unchanged(remove(3, false));
+    log.expect_changed(AddNode {
         name: "n3".to_owned(),
         replaces: Some(id(3)),
         ..add_node_command(5)
     });
-    log.unchanged(remove(2, true));
+    log.expect_unchanged(remove(2, true));
 }

@@ -12,25 +12,25 @@ use crate::tests::golden::recorder::Recorder;
 pub(super) const SCRIPTS: &[Script] = &[("level-4/directory-rebalance", Directory, rebalance)];
 
 fn rebalance(log: &mut Recorder) {
-    log.unchanged(SteerRebalance { steer: Pause });
-    log.changed(bootstrap_command());
-    log.about("each change after each other; a finish counts only if it names the time of the last change");
+    log.expect_unchanged(SteerRebalance { command: Pause });
+    log.expect_changed(bootstrap_command());
+    log.describe("each change after each other; a finish counts only if it names the time of the last change");
     let starts = [None, Some(Pace::Slow), Some(Pace::Normal), Some(Pace::Fast)].map(Start);
     let changes = [[Resume, Stop, StartAutomatic, Pause], starts].concat();
     for &first in &changes {
         for &second in &changes {
             for steer in [first, Finish { since_ms: 1 }, second] {
                 log.wait(1_000);
-                log.changed(SteerRebalance { steer });
+                log.expect_changed(SteerRebalance { command: steer });
             }
             let steer = Finish { since_ms: log.now_ms };
-            log.changed(SteerRebalance { steer });
+            log.expect_changed(SteerRebalance { command: steer });
         }
     }
-    log.about("a new member counts once, and only while a rebalance runs");
+    log.describe("a new member counts once, and only while a rebalance runs");
     for (steer, lost) in [Start(None), Pause, Stop].into_iter().zip(bootstrap_command().replicas) {
-        log.changed(SteerRebalance { steer });
-        log.changed(RetireReplicas {
+        log.expect_changed(SteerRebalance { command: steer });
+        log.expect_changed(RetireReplicas {
             replicas: vec![lost.id],
             accept_data_loss: false,
         });
@@ -39,7 +39,7 @@ fn rebalance(log: &mut Recorder) {
             panic!("no successor is planned");
         };
         for stage in [Stage::Joining, Stage::Member, Stage::Member] {
-            log.changed(AdvanceReplica { replica, stage });
+            log.expect_changed(AdvanceReplica { replica, stage });
         }
     }
 }

@@ -12,12 +12,12 @@ use crate::tests::golden::recorder::Recorder;
 pub(super) const SCRIPTS: &[Script] = &[("level-4/mail-recent", Mail, recent)];
 
 fn recent(log: &mut Recorder) {
-    log.done(ensure(ANN, None));
+    log.expect_ok(ensure(ANN, None));
     let body = log.message(INBOX, "text");
-    let one = |to| AppendToSelected(append(to, 1, vec![item(stored(body))]));
-    log.about("the session gets its own message, and those that nobody had");
-    log.done(one(INBOX));
-    log.done(one(INBOX));
-    log.done(quota(1));
-    log.refused(Rejection::OverQuota, one(ARCHIVE));
+    let append_one = |to| AppendToSelected(append(to, 1, vec![item(stored(body))]));
+    log.describe("the session gets its own message, and those that nobody had");
+    log.expect_ok(append_one(INBOX));
+    log.expect_ok(append_one(INBOX));
+    log.expect_ok(quota(1));
+    log.expect_rejected(Rejection::OverQuota, append_one(ARCHIVE));
 }

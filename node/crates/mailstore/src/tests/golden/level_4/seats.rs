@@ -34,14 +34,14 @@ fn step(step: SeatStep) -> ChangeSeats {
     }
 }
 
-fn on(n: u8) -> ReplicaPlace {
+fn place_on_node(n: u8) -> ReplicaPlace {
     ReplicaPlace {
         node: NodeId([n; 16]),
         shelf: ShelfId([0x10 + n; 16]),
     }
 }
 
-fn joined(replica: u64) -> AdvanceReplica {
+fn mark_joined(replica: u64) -> AdvanceReplica {
     AdvanceReplica {
         replica: ReplicaId(replica),
         stage: Stage::Member,
@@ -60,7 +60,7 @@ fn end(number: u64, voters: &[u64]) -> ChangeSeats {
 }
 
 fn mark(log: &mut Recorder, pair: [u64; 2]) -> u64 {
-    log.changed(step(SeatStep::Mark(pair.map(ReplicaId))));
+    log.expect_changed(step(SeatStep::Mark(pair.map(ReplicaId))));
     log.index
 }
 
@@ -73,72 +73,72 @@ fn add_account(log: &mut Recorder, name: &str) {
 }
 
 fn seats(log: &mut Recorder) {
-    log.changed(bootstrap_command());
-    log.changed(AddDomain {
+    log.expect_changed(bootstrap_command());
+    log.expect_changed(AddDomain {
         domain: domain("a.org"),
     });
-    log.about("goals");
+    log.describe("goals");
     for (replicas, groups) in [(1, 2), (2, 2), (5, 2), (3, 1), (3, 1_024)] {
-        log.unchanged(set(Some(replicas), Some(groups), false));
+        log.expect_unchanged(set(Some(replicas), Some(groups), false));
     }
-    log.changed(set(None, Some(3), false));
-    log.about("one group is discarded, and the next takes no account while it forms");
-    log.unchanged(step(SeatStep::Found(on(1))));
-    for step in [SeatStep::Found(on(1)), SeatStep::Discard] {
-        log.changed(ChangeSeats {
+    log.expect_changed(set(None, Some(3), false));
+    log.describe("one group is discarded, and the next takes no account while it forms");
+    log.expect_unchanged(step(SeatStep::Found(place_on_node(1))));
+    for step in [SeatStep::Found(place_on_node(1)), SeatStep::Discard] {
+        log.expect_changed(ChangeSeats {
             group: GroupId(3),
             step,
         });
     }
-    log.changed(step(SeatStep::Found(on(1))));
-    log.changed(joined(11));
-    log.unchanged(step(SeatStep::Open));
+    log.expect_changed(step(SeatStep::Found(place_on_node(1))));
+    log.expect_changed(mark_joined(11));
+    log.expect_unchanged(step(SeatStep::Open));
     for name in ["a@a.org", "b@a.org", "c@a.org"] {
         add_account(log, name);
     }
-    log.about("from one voter to three, with a loss on the way");
+    log.describe("from one voter to three, with a loss on the way");
     for (shelf, replica) in [(2, 12), (3, 13)] {
-        log.changed(step(SeatStep::Add(on(shelf))));
-        log.unchanged(step(SeatStep::Add(on(shelf))));
-        log.changed(joined(replica));
+        log.expect_changed(step(SeatStep::Add(place_on_node(shelf))));
+        log.expect_unchanged(step(SeatStep::Add(place_on_node(shelf))));
+        log.expect_changed(mark_joined(replica));
     }
     let number = mark(log, [12, 13]);
     let replace = ReplaceReplica {
         replica: ReplicaId(13),
-        shelf: on(3).shelf,
+        shelf: place_on_node(3).shelf,
     };
-    log.changed(lose(13));
-    log.unchanged(lose(12));
-    log.unchanged(replace.clone());
-    log.unchanged(end(number, &[11]));
-    log.changed(step(SeatStep::CallOff(number)));
-    log.changed(end(number, &[11, 12, 13]));
+    log.expect_changed(lose(13));
+    log.expect_unchanged(lose(12));
+    log.expect_unchanged(replace.clone());
+    log.expect_unchanged(end(number, &[11]));
+    log.expect_changed(step(SeatStep::CallOff(number)));
+    log.expect_changed(end(number, &[11, 12, 13]));
     log.outcome(replace);
-    log.unchanged(step(SeatStep::Forget));
-    log.changed(joined(14));
-    log.changed(step(SeatStep::Forget));
-    log.changed(step(SeatStep::Open));
-    log.unchanged(step(SeatStep::Discard));
+    log.expect_unchanged(step(SeatStep::Forget));
+    log.expect_changed(mark_joined(14));
+    log.expect_changed(step(SeatStep::Forget));
+    log.expect_changed(step(SeatStep::Open));
+    log.expect_unchanged(step(SeatStep::Discard));
     add_account(log, "d@a.org");
-    log.about("back to one; the runs of gone ids merge");
-    log.changed(set(Some(1), None, true));
+    log.describe("back to one; the runs of gone ids merge");
+    log.expect_changed(set(Some(1), None, true));
     let number = mark(log, [11, 12]);
-    log.changed(end(number, &[14]));
-    log.unchanged(end(number, &[14]));
-    log.changed(step(SeatStep::Drop(ReplicaId(12))));
-    log.changed(step(SeatStep::Drop(ReplicaId(11))));
-    log.unchanged(step(SeatStep::Drop(ReplicaId(14))));
+    log.expect_changed(end(number, &[14]));
+    log.expect_unchanged(end(number, &[14]));
+    log.expect_changed(step(SeatStep::Drop(ReplicaId(12))));
+    log.expect_changed(step(SeatStep::Drop(ReplicaId(11))));
+    log.expect_unchanged(step(SeatStep::Drop(ReplicaId(14))));
 }
 
 fn forming(log: &mut Recorder) {
-    log.changed(bootstrap_command());
-    log.changed(set(None, Some(3), false));
+    log.expect_changed(bootstrap_command());
+    log.expect_changed(set(None, Some(3), false));
     let first = ChangeSeats {
         group: GroupId(3),
-        step: SeatStep::Found(on(1)),
+        step: SeatStep::Found(place_on_node(1)),
     };
-    log.changed(first.clone());
-    log.about("a recovered directory forgets a forming group, and gives its number to no other");
-    log.changed(RecoverFromReplica { replica: ReplicaId(1) });
-    log.unchanged(first);
+    log.expect_changed(first.clone());
+    log.describe("a recovered directory forgets a forming group, and gives its number to no other");
+    log.expect_changed(RecoverFromReplica { replica: ReplicaId(1) });
+    log.expect_unchanged(first);
 }

@@ -18,8 +18,8 @@ pub(super) use self::connection::Link;
 use self::connection::SshConnection;
 pub use self::serve::serve;
 use self::wire::{Frame, Op, Request};
-use super::{Credential, Listing, Operation, Place, PlaceError, PlaceErrorKind, SshAddress};
-use crate::limits::PLACE_CALL_WITHIN;
+use super::{Credential, Destination, DestinationError, DestinationErrorKind, Listing, Operation, SshAddress};
+use crate::limits::DESTINATION_CALL_TIMEOUT;
 
 /// A [`Destination`] in a directory on another host, reached over SSH.
 pub(super) struct Ssh {
@@ -29,14 +29,13 @@ pub(super) struct Ssh {
 }
 
 impl Ssh {
-    pub(super) fn new(address: &SshAddress, credential: &Credential) -> Result<Self, PlaceError> {
+    pub(super) fn new(address: &SshAddress, credential: &Credential) -> Result<Self, DestinationError> {
         if credential.ssh_key.is_some() && credential.ssh_known_hosts.is_none() {
-            return Err(
-                PlaceErrorKind::Other.with_cause(format!("the credential for {address} lacks the key of the host"))
-            );
+            return Err(DestinationErrorKind::Other
+                .with_cause(format!("the credential for {address} lacks the key of the host")));
         }
-        let (to, credential) = (address.clone(), credential.clone());
-        Ok(Self::with_dialer(address, move || program::start(&to, &credential)))
+        let (target, credential) = (address.clone(), credential.clone());
+        Ok(Self::with_dialer(address, move || program::start(&target, &credential)))
     }
 
     /// Creates a destination that uses `dial` to connect.
@@ -53,65 +52,65 @@ impl Ssh {
 
     fn connection(&self) -> SshConnection {
         let mut cached = self.connection.lock().unwrap_or_else(PoisonError::into_inner);
-        let line = cached.take().filter(|line| !line.should_reconnect());
-        let line = line.unwrap_or_else(|| SshConnection::start((self.dial)(), self.address.dir.clone()));
-        cached.insert(line).clone()
+        let connection = cached.take().filter(|connection| !connection.should_reconnect());
+        let connection = connection.unwrap_or_else(|| SshConnection::start((self.dial)(), self.address.dir.clone()));
+        cached.insert(connection).clone()
     }
 
     async fn call(
         &self,
-        verb: Operation,
+        operation: Operation,
         name: &str,
         range: Option<Range<u64>>,
         body: Bytes,
-    ) -> Result<Bytes, PlaceError> {
-        verb.validate_name(name)?;
+    ) -> Result<Bytes, DestinationError> {
+        operation.validate_name(name)?;
         let request = Request {
-            op: Op::from_operation(verb),
+            op: Op::from_operation(operation),
             name: name.to_owned(),
             range: range.map(|range| (range.start, range.end)),
         };
         let frame = Frame::new(0, &request, body);
-        let answered = timeout(PLACE_CALL_WITHIN, async {
+        let response = timeout(DESTINATION_CALL_TIMEOUT, async {
             // Every call is safe to retry. So a broken connection is invisible to the caller if reconnecting succeeds.
             match self.connection().call(frame.clone()).await {
                 Ok(reply) => Ok(reply),
                 Err(_) => self.connection().call(frame).await,
             }
         });
-        let answered = answered.await.unwrap_or_else(|_| Err("timed out".to_owned()));
-        match answered {
+        let response = response.await.unwrap_or_else(|_| Err("timed out".to_owned()));
+        match response {
             Ok(reply) => reply.outcome().map_err(|error| {
                 let host = &self.address.host;
                 error.kind.with_cause(format!("{host}: {error}"))
             }),
-            Err(cause) => Err(PlaceErrorKind::Other.with_cause(format!("reach {}: {cause}", self.address))),
+            Err(cause) => Err(DestinationErrorKind::Other.with_cause(format!("reach {}: {cause}", self.address))),
         }
     }
 }
 
 #[async_trait]
-impl Place for Ssh {
-    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), PlaceError> {
+impl Destination for Ssh {
+    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), DestinationError> {
         self.call(Operation::Write, name, None, bytes).await.map(drop)
     }
 
-    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, PlaceError> {
+    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, DestinationError> {
         self.call(Operation::Read, name, range, Bytes::new()).await
     }
 
-    async fn list(&self, folder: &str) -> Result<Listing, PlaceError> {
+    async fn list(&self, folder: &str) -> Result<Listing, DestinationError> {
         let body = self.call(Operation::List, folder, None, Bytes::new()).await?;
-        let unreadable =
-            || PlaceErrorKind::Other.with_cause(format!("{} sent a listing that cannot be read", self.address));
-        wire::decode_listing(&body).ok_or_else(unreadable)
+        let decode_error =
+            || DestinationErrorKind::Other.with_cause(format!("{} sent a listing that cannot be read", self.address));
+        wire::decode_listing(&body).ok_or_else(decode_error)
     }
 
-    async fn delete(&self, name: &str) -> Result<(), PlaceError> {
+    async fn delete(&self, name: &str) -> Result<(), DestinationError> {
         self.call(Operation::Delete, name, None, Bytes::new()).await.map(drop)
     }
 
-    async fn sweep(&self, folder: &str) -> Result<(), PlaceError> {
+    async fn remove_partial_files(&self, folder: &str) -> Result<(), DestinationError> {
         self.call(Operation::Sweep, folder, None, Bytes::new()).await.map(drop)
     }
 }

@@ -17,16 +17,16 @@ use bytes::{BufMut, Bytes};
 use minicbor::{Decode, Decoder, Encode};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
-use crate::limits::{ARCHIVE_FILE_BYTES_MAX, LINE_STEP_BYTES, SSH_HEAD_BYTES_MAX};
-use crate::place::idle_timer::IdleTimer;
-use crate::place::{FileMetadata, Listing, Operation, PlaceError, PlaceErrorKind};
+use crate::destination::idle_timer::IdleTimer;
+use crate::destination::{DestinationError, DestinationErrorKind, FileMetadata, Listing, Operation};
+use crate::limits::{ARCHIVE_FILE_BYTES_MAX, SSH_HEAD_BYTES_MAX, TRANSFER_STEP_BYTES};
 
-pub(in crate::place) const GREETING: &[u8; 16] = b"holdfast place\n\x01";
+pub(in crate::destination) const GREETING: &[u8; 16] = b"holdfast place\n\x01";
 
 /// The operation of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
-pub(in crate::place) enum Op {
+pub(in crate::destination) enum Op {
     /// The request's name is the directory that the client expects.
     #[n(0)]
     Open,
@@ -43,8 +43,8 @@ pub(in crate::place) enum Op {
 }
 
 impl Op {
-    pub(super) fn from_operation(verb: Operation) -> Self {
-        match verb {
+    pub(super) fn from_operation(operation: Operation) -> Self {
+        match operation {
             Operation::Write => Self::Create,
             Operation::Read => Self::Read,
             Operation::List => Self::List,
@@ -55,14 +55,14 @@ impl Op {
 }
 
 #[derive(Clone, Debug, Encode, Decode)]
-pub(in crate::place) struct Request {
+pub(in crate::destination) struct Request {
     #[n(0)]
-    pub(in crate::place) op: Op,
+    pub(in crate::destination) op: Op,
     #[n(1)]
-    pub(in crate::place) name: String,
+    pub(in crate::destination) name: String,
     /// The byte range to read: start (inclusive) and end (exclusive).
     #[n(2)]
-    pub(in crate::place) range: Option<(u64, u64)>,
+    pub(in crate::destination) range: Option<(u64, u64)>,
 }
 
 #[derive(Encode, Decode)]
@@ -73,58 +73,63 @@ struct Reply {
 }
 
 /// The error kinds, indexed by their wire number. Append new kinds at the end. A client treats an unknown kind as the first one.
-const KINDS: [PlaceErrorKind; 5] = [
-    PlaceErrorKind::Other,
-    PlaceErrorKind::NotFound,
-    PlaceErrorKind::Exists,
-    PlaceErrorKind::Full,
-    PlaceErrorKind::Denied,
+const KINDS: [DestinationErrorKind; 5] = [
+    DestinationErrorKind::Other,
+    DestinationErrorKind::NotFound,
+    DestinationErrorKind::Exists,
+    DestinationErrorKind::Full,
+    DestinationErrorKind::Denied,
 ];
 
 /// One request or reply on the wire. Cheap to clone.
 #[derive(Clone)]
-pub(in crate::place) struct Frame {
-    pub(in crate::place) number: u32,
+pub(in crate::destination) struct Frame {
+    pub(in crate::destination) number: u32,
     head: Bytes,
     pub(super) body: Bytes,
 }
 
-pub(super) fn invalid(what: impl Into<String>) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, what.into())
+pub(super) fn invalid(message: impl Into<String>) -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, message.into())
 }
 
 /// Sends the greeting.
-pub(super) async fn greet(to: &mut (impl AsyncWrite + Unpin)) -> io::Result<()> {
-    to.write_all(GREETING).await?;
-    to.flush().await
+pub(super) async fn greet(writer: &mut (impl AsyncWrite + Unpin)) -> io::Result<()> {
+    writer.write_all(GREETING).await?;
+    writer.flush().await
 }
 
 /// Reads the greeting of the other side.
-pub(in crate::place) async fn expect_greeting(from: &mut (impl AsyncRead + Unpin)) -> io::Result<()> {
-    let mut got = [0; GREETING.len()];
-    from.read_exact(&mut got).await?;
-    let [magic @ .., version] = &got;
+pub(in crate::destination) async fn expect_greeting(reader: &mut (impl AsyncRead + Unpin)) -> io::Result<()> {
+    let mut greeting = [0; GREETING.len()];
+    reader.read_exact(&mut greeting).await?;
+    let [magic @ .., version] = &greeting;
     match GREETING.starts_with(magic) && *version > 0 {
         true => Ok(()),
         false => Err(invalid(format!(
             "the other side says \"{}\" in place of the greeting of holdfast: does its shell print something at login?",
-            got.escape_ascii()
+            greeting.escape_ascii()
         ))),
     }
 }
 
 impl Frame {
-    pub(in crate::place) fn new(number: u32, head: &impl Encode<()>, body: Bytes) -> Self {
+    pub(in crate::destination) fn new(number: u32, head: &impl Encode<()>, body: Bytes) -> Self {
         // Writing to memory cannot fail.
         let head = minicbor::to_vec(head).unwrap_or_default().into();
         Self { number, head, body }
     }
 
-    pub(super) fn reply(number: u32, outcome: Result<Bytes, PlaceError>) -> Self {
-        let number_of = |kind| (0..).zip(KINDS).find(|(_, one)| *one == kind).map_or(0, |(at, _)| at);
+    pub(super) fn reply(number: u32, outcome: Result<Bytes, DestinationError>) -> Self {
+        let number_of = |kind| {
+            (0..)
+                .zip(KINDS)
+                .find(|(_, candidate)| *candidate == kind)
+                .map_or(0, |(index, _)| index)
+        };
         match outcome {
             Ok(body) => Self::new(number, &Reply { error: None }, body),
-            Err(PlaceError { kind, text }) => {
+            Err(DestinationError { kind, text }) => {
                 let error = Some((number_of(kind), text));
                 Self::new(number, &Reply { error }, Bytes::new())
             }
@@ -132,13 +137,13 @@ impl Frame {
     }
 
     /// Decodes a reply.
-    pub(in crate::place) fn outcome(self) -> Result<Bytes, PlaceError> {
+    pub(in crate::destination) fn outcome(self) -> Result<Bytes, DestinationError> {
         match minicbor::decode(&self.head) {
             Ok(Reply { error: None }) => Ok(self.body),
             Ok(Reply {
                 error: Some((kind, text)),
             }) => Err(KINDS.get(usize::from(kind)).unwrap_or(&KINDS[0]).with_cause(text)),
-            Err(_) => Err(PlaceErrorKind::Other.with_cause("the reply cannot be read")),
+            Err(_) => Err(DestinationErrorKind::Other.with_cause("the reply cannot be read")),
         }
     }
 
@@ -148,24 +153,24 @@ impl Frame {
     }
 
     /// Reads the next frame; `None` if the stream ends before it. Memory grows only as bytes arrive. Not cancel safe.
-    pub(in crate::place) async fn read(
-        from: &mut (impl AsyncRead + Unpin),
+    pub(in crate::destination) async fn read(
+        reader: &mut (impl AsyncRead + Unpin),
         idle_timer: &IdleTimer,
     ) -> io::Result<Option<Self>> {
         let mut number = [0; 4];
-        if from.read(&mut number[..1]).await? == 0 {
+        if reader.read(&mut number[..1]).await? == 0 {
             return Ok(None);
         }
-        from.read_exact(&mut number[1..]).await?;
-        let (head_len, body_len) = (from.read_u32().await? as usize, from.read_u32().await? as usize);
+        reader.read_exact(&mut number[1..]).await?;
+        let (head_len, body_len) = (reader.read_u32().await? as usize, reader.read_u32().await? as usize);
         if head_len > SSH_HEAD_BYTES_MAX || body_len > ARCHIVE_FILE_BYTES_MAX {
             return Err(invalid("the other side sent a frame that is too large"));
         }
         let (mut bytes, len) = (Vec::new(), head_len + body_len);
         while bytes.len() < len {
             let start = bytes.len();
-            bytes.resize(len.min(start + LINE_STEP_BYTES), 0);
-            from.read_exact(&mut bytes[start..]).await?;
+            bytes.resize(len.min(start + TRANSFER_STEP_BYTES), 0);
+            reader.read_exact(&mut bytes[start..]).await?;
             idle_timer.record_progress();
         }
         let (number, mut body) = (u32::from_be_bytes(number), Bytes::from(bytes));
@@ -174,22 +179,22 @@ impl Frame {
     }
 
     /// Sends the frame. Not cancel safe.
-    pub(in crate::place) async fn write(
+    pub(in crate::destination) async fn write(
         &self,
-        to: &mut (impl AsyncWrite + Unpin),
+        writer: &mut (impl AsyncWrite + Unpin),
         idle_timer: &IdleTimer,
     ) -> io::Result<()> {
-        let mut front = self.number.to_be_bytes().to_vec();
+        let mut header = self.number.to_be_bytes().to_vec();
         for part in [&self.head, &self.body] {
-            front.put_u32(u32::try_from(part.len()).map_err(|_| invalid("a frame is too large"))?);
+            header.put_u32(u32::try_from(part.len()).map_err(|_| invalid("a frame is too large"))?);
         }
-        front.put_slice(&self.head);
-        to.write_all(&front).await?;
-        for step in self.body.chunks(LINE_STEP_BYTES) {
-            to.write_all(step).await?;
+        header.put_slice(&self.head);
+        writer.write_all(&header).await?;
+        for chunk in self.body.chunks(TRANSFER_STEP_BYTES) {
+            writer.write_all(chunk).await?;
             idle_timer.record_progress();
         }
-        to.flush().await
+        writer.flush().await
     }
 }
 

@@ -29,9 +29,12 @@ use tokio::time::timeout;
 
 use self::transport::{Transport, is_unsupported};
 use super::address::is_safe_name;
-use super::{Credential, FileMetadata, Listing, Operation, Place, PlaceError, PlaceErrorKind, S3Address};
+use super::{
+    Credential, Destination, DestinationError, DestinationErrorKind, FileMetadata, Listing, Operation, S3Address,
+};
 use crate::limits::{
-    LINE_STEP_BYTES, PLACE_CALL_WITHIN, PLACE_CALLS_AT_ONCE, S3_AGAIN_AFTER, S3_AGAIN_WITHIN, S3_RETRIES,
+    DESTINATION_CALL_CONCURRENCY, DESTINATION_CALL_TIMEOUT, S3_RETRIES, S3_RETRY_DELAY, S3_RETRY_TIMEOUT,
+    TRANSFER_STEP_BYTES,
 };
 
 /// A [`Destination`] in an S3 bucket.
@@ -39,21 +42,21 @@ pub(super) struct S3 {
     address: S3Address,
     store: AmazonS3,
     /// The same bucket, for writes without a checksum.
-    plain_store: AmazonS3,
+    store_without_checksum: AmazonS3,
     refuses_checksums: AtomicBool,
     call_permits: Semaphore,
 }
 
 impl S3 {
-    pub(super) fn new(address: &S3Address, credential: &Credential) -> Result<Self, PlaceError> {
+    pub(super) fn new(address: &S3Address, credential: &Credential) -> Result<Self, DestinationError> {
         let (store, plain_store) = build_stores(&address.bucket, credential)
-            .map_err(|cause| PlaceErrorKind::Other.with_cause(format!("reach {address}: {cause}")))?;
+            .map_err(|cause| DestinationErrorKind::Other.with_cause(format!("reach {address}: {cause}")))?;
         Ok(Self {
             address: address.clone(),
             store,
-            plain_store,
+            store_without_checksum: plain_store,
             refuses_checksums: AtomicBool::new(false),
-            call_permits: Semaphore::new(PLACE_CALLS_AT_ONCE),
+            call_permits: Semaphore::new(DESTINATION_CALL_CONCURRENCY),
         })
     }
 
@@ -64,23 +67,23 @@ impl S3 {
 
     async fn call<T>(
         &self,
-        (verb, name): (Operation, &str),
-        work: impl Future<Output = object_store::Result<T>>,
-    ) -> Result<T, PlaceError> {
-        verb.validate_name(name)?;
+        (operation, name): (Operation, &str),
+        request: impl Future<Output = object_store::Result<T>>,
+    ) -> Result<T, DestinationError> {
+        operation.validate_name(name)?;
         let with_permit = async {
             let _permit = self.call_permits.acquire().await;
-            work.await
+            request.await
         };
-        let (kind, cause) = match timeout(PLACE_CALL_WITHIN, with_permit).await {
-            Ok(Ok(done)) => return Ok(done),
-            Ok(Err(error)) => match causes(&error).find_map(|cause| cause.downcast_ref::<PlaceError>()) {
-                Some(place_error) => (place_error.kind, place_error.text.clone()),
-                None => (PlaceErrorKind::Other, error.to_string()),
+        let (kind, cause) = match timeout(DESTINATION_CALL_TIMEOUT, with_permit).await {
+            Ok(Ok(value)) => return Ok(value),
+            Ok(Err(error)) => match causes(&error).find_map(|cause| cause.downcast_ref::<DestinationError>()) {
+                Some(destination_error) => (destination_error.kind, destination_error.text.clone()),
+                None => (DestinationErrorKind::Other, error.to_string()),
             },
-            Err(_) => (PlaceErrorKind::Other, "timed out".to_owned()),
+            Err(_) => (DestinationErrorKind::Other, "timed out".to_owned()),
         };
-        Err(kind.with_cause(format!("{verb} {}/{name}: {cause}", self.address)))
+        Err(kind.with_cause(format!("{operation} {}/{name}: {cause}", self.address)))
     }
 }
 
@@ -104,8 +107,8 @@ fn build_stores(bucket: &str, credential: &Credential) -> Result<(AmazonS3, Amaz
     if !is_safe_name(region) {
         return Err("the region must be a name such as eu-central-1".to_owned());
     }
-    let amazon = || format!("https://s3.{region}.amazonaws.com");
-    let endpoint = endpoint(&credential.s3_endpoint.clone().unwrap_or_else(amazon));
+    let default_endpoint = || format!("https://s3.{region}.amazonaws.com");
+    let endpoint = endpoint(&credential.s3_endpoint.clone().unwrap_or_else(default_endpoint));
     let endpoint =
         endpoint.ok_or("the endpoint must be a URL without user and bucket, such as https://s3.example.org:9000")?;
     let transport = Transport::new(endpoint.scheme() == "https", credential.s3_authority.as_deref())?;
@@ -116,11 +119,11 @@ fn build_stores(bucket: &str, credential: &Credential) -> Result<(AmazonS3, Amaz
     };
     let retry = RetryConfig {
         backoff: BackoffConfig {
-            init_backoff: S3_AGAIN_AFTER,
+            init_backoff: S3_RETRY_DELAY,
             ..BackoffConfig::default()
         },
         max_retries: S3_RETRIES,
-        retry_timeout: S3_AGAIN_WITHIN,
+        retry_timeout: S3_RETRY_TIMEOUT,
     };
     let builder = AmazonS3Builder::new()
         .with_credentials(Arc::new(StaticCredentialProvider::new(key)))
@@ -151,27 +154,27 @@ fn endpoint(text: &str) -> Option<Url> {
 }
 
 #[async_trait]
-impl Place for S3 {
-    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), PlaceError> {
+impl Destination for S3 {
+    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), DestinationError> {
         // Send in chunks, so that the transport sees progress on a slow connection.
-        let steps: PutPayload = bytes
-            .chunks(LINE_STEP_BYTES)
-            .map(|step| bytes.slice_ref(step))
+        let payload: PutPayload = bytes
+            .chunks(TRANSFER_STEP_BYTES)
+            .map(|chunk| bytes.slice_ref(chunk))
             .collect();
         let path = self.path(name);
         let put = async |store: &AmazonS3| {
-            let put = store.put_opts(&path, steps.clone(), PutMode::Create.into());
+            let put = store.put_opts(&path, payload.clone(), PutMode::Create.into());
             self.call((Operation::Write, name), put).await.map(drop)
         };
         if self.refuses_checksums.load(Ordering::Relaxed) {
-            return put(&self.plain_store).await;
+            return put(&self.store_without_checksum).await;
         }
-        let refusal = match put(&self.store).await {
+        let checksum_error = match put(&self.store).await {
             Err(error) if is_unsupported(&error) => error,
             outcome => return outcome,
         };
-        match put(&self.plain_store).await {
-            Err(error) if error.kind != PlaceErrorKind::Exists => Err(refusal),
+        match put(&self.store_without_checksum).await {
+            Err(error) if error.kind != DestinationErrorKind::Exists => Err(checksum_error),
             outcome => {
                 self.refuses_checksums.store(true, Ordering::Relaxed);
                 outcome
@@ -179,7 +182,7 @@ impl Place for S3 {
         }
     }
 
-    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, PlaceError> {
+    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, DestinationError> {
         let options = GetOptions {
             range: range.map(Into::into),
             ..GetOptions::default()
@@ -188,7 +191,7 @@ impl Place for S3 {
         self.call((Operation::Read, name), get).await
     }
 
-    async fn list(&self, folder: &str) -> Result<Listing, PlaceError> {
+    async fn list(&self, folder: &str) -> Result<Listing, DestinationError> {
         let path = self.path(folder);
         let prefix = (!path.as_ref().is_empty()).then(|| format!("{path}/"));
         let pages = async {
@@ -207,8 +210,8 @@ impl Place for S3 {
                 });
                 let folders = page.result.common_prefixes.into_iter().map(|folder| (folder, None));
                 // Web consoles create an empty object with the name of the folder itself.
-                for (found, file) in files.chain(folders).filter(|(found, _)| *found != path) {
-                    let added = listing.add(found.filename().unwrap_or_default().to_owned(), file);
+                for (location, file) in files.chain(folders).filter(|(location, _)| *location != path) {
+                    let added = listing.add(location.filename().unwrap_or_default().to_owned(), file);
                     added.map_err(|error| object_store::Error::Generic {
                         store: "S3",
                         source: error.into(),
@@ -223,7 +226,7 @@ impl Place for S3 {
         self.call((Operation::List, folder), pages).await
     }
 
-    async fn delete(&self, name: &str) -> Result<(), PlaceError> {
+    async fn delete(&self, name: &str) -> Result<(), DestinationError> {
         let path = self.path(name);
         self.call((Operation::Delete, name), self.store.delete(&path)).await
     }

@@ -17,8 +17,8 @@ use tokio::io::AsyncReadExt;
 use tokio::process::{Child, Command};
 
 use super::Link;
-use crate::limits::{PLACE_OPENED_WITHIN, SSH_SAID_BYTES_MAX};
-use crate::place::{Credential, SshAddress};
+use crate::destination::{Credential, SshAddress};
+use crate::limits::{DESTINATION_CONNECT_TIMEOUT, SSH_STDERR_BYTES_MAX};
 
 const COMMON_OPTIONS: [&str; 9] = [
     "BatchMode=yes",
@@ -46,38 +46,42 @@ const KNOWN_HOSTS_OPTIONS: [&str; 4] = [
 
 /// Starts `holdfast backup serve` at an address.
 pub(super) fn start(address: &SshAddress, credential: &Credential) -> io::Result<Link> {
-    let failed = |what: &'static str| move |error| io::Error::other(format!("{what}: {error}"));
-    let mut login = tempfile::Builder::new();
-    let login = login.prefix("holdfast-ssh").permissions(Permissions::from_mode(0o700));
-    let login = login.tempdir().map_err(failed("make a temporary directory for ssh"))?;
-    let mut command = command(address, credential, login.path()).map_err(failed("write the keys for ssh"))?;
+    let with_context = |context: &'static str| move |error| io::Error::other(format!("{context}: {error}"));
+    let mut login_dir = tempfile::Builder::new();
+    let login_dir = login_dir
+        .prefix("holdfast-ssh")
+        .permissions(Permissions::from_mode(0o700));
+    let login_dir = login_dir
+        .tempdir()
+        .map_err(with_context("make a temporary directory for ssh"))?;
+    let mut command = command(address, credential, login_dir.path()).map_err(with_context("write the keys for ssh"))?;
     command
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped());
     let child = command.kill_on_drop(true).spawn();
-    let mut child = child.map_err(failed("run ssh (package openssh-client)"))?;
-    let (from, to) = (child.stdout.take().zip(child.stdin.take())).ok_or(io::ErrorKind::BrokenPipe)?;
+    let mut child = child.map_err(with_context("run ssh (package openssh-client)"))?;
+    let (stdout, stdin) = (child.stdout.take().zip(child.stdin.take())).ok_or(io::ErrorKind::BrokenPipe)?;
     Ok(Link {
-        from: Box::new(from),
-        to: Box::new(to),
-        login: Some(login),
+        from: Box::new(stdout),
+        to: Box::new(stdin),
+        login: Some(login_dir),
         stderr_tail: stderr_tail(child).boxed(),
     })
 }
 
-fn command(address: &SshAddress, credential: &Credential, login: &Path) -> io::Result<Command> {
+fn command(address: &SshAddress, credential: &Credential, login_dir: &Path) -> io::Result<Command> {
     let mut command = Command::new("ssh");
     let mut options = Vec::from(COMMON_OPTIONS.map(String::from));
-    options.push(format!("ConnectTimeout={}", PLACE_OPENED_WITHIN.as_secs()));
+    options.push(format!("ConnectTimeout={}", DESTINATION_CONNECT_TIMEOUT.as_secs()));
     if let Some(key) = &credential.ssh_key {
         command.args(["-F", "/dev/null"]);
         options.extend(KEY_OPTIONS.map(String::from));
-        options.push(file_option("IdentityFile", login, key)?);
+        options.push(file_option("IdentityFile", login_dir, key)?);
     }
     if let Some(lines) = &credential.ssh_known_hosts {
         options.extend(KNOWN_HOSTS_OPTIONS.map(String::from));
-        options.push(file_option("UserKnownHostsFile", login, lines)?);
+        options.push(file_option("UserKnownHostsFile", login_dir, lines)?);
     }
     options.extend(address.user.iter().map(|user| format!("User={user}")));
     options.extend(address.port.map(|port| format!("Port={port}")));
@@ -103,12 +107,12 @@ fn file_option(option: &str, dir: &Path, text: &str) -> io::Result<String> {
 
 /// Returns the tail of the standard error of `ssh` and the remote command.
 async fn stderr_tail(mut child: Child) -> String {
-    let (mut tail, mut step) = (Vec::new(), vec![0; SSH_SAID_BYTES_MAX]);
+    let (mut tail, mut buffer) = (Vec::new(), vec![0; SSH_STDERR_BYTES_MAX]);
     while let Some(stderr) = &mut child.stderr
-        && let Ok(len @ 1..) = stderr.read(&mut step).await
+        && let Ok(len @ 1..) = stderr.read(&mut buffer).await
     {
-        tail.extend_from_slice(&step[..len]);
-        tail.drain(..tail.len().saturating_sub(SSH_SAID_BYTES_MAX));
+        tail.extend_from_slice(&buffer[..len]);
+        tail.drain(..tail.len().saturating_sub(SSH_STDERR_BYTES_MAX));
     }
     match child.wait().await {
         Ok(status) if tail.is_empty() && !status.success() => format!("ssh has ended with {status}"),

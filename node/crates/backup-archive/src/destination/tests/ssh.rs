@@ -11,10 +11,10 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream, duplex, split};
 use tokio::time::{Instant, sleep};
 
 use super::*;
-use crate::limits::{LINE_SILENT_MAX, LINE_STEP_BYTES, SSH_AGAIN_AFTER};
-use crate::place::idle_timer::IdleTimer;
-use crate::place::ssh::wire::{Frame, GREETING, Op, Request, expect_greeting};
-use crate::place::ssh::{Link, Ssh};
+use crate::destination::idle_timer::IdleTimer;
+use crate::destination::ssh::wire::{Frame, GREETING, Op, Request, expect_greeting};
+use crate::destination::ssh::{Link, Ssh};
+use crate::limits::{SSH_RETRY_DELAY, TRANSFER_IDLE_TIMEOUT, TRANSFER_STEP_BYTES};
 
 /// Returns a client of `dir` and its connection count. `server` gets the other end of each connection, and returns its error
 /// output.
@@ -29,21 +29,21 @@ fn client<F: Future<Output = String> + Send + 'static>(
     let counted = count.clone();
     let dial = move || {
         counted.fetch_add(1, Ordering::Relaxed);
-        let (near, far) = duplex(LINE_STEP_BYTES);
-        let (from, to) = split(near);
+        let (client_end, server_end) = duplex(TRANSFER_STEP_BYTES);
+        let (from, to) = split(client_end);
         Ok(Link {
             from: Box::new(from),
             to: Box::new(to),
             login: None,
-            stderr_tail: tokio::spawn(server(far)).map(Result::unwrap).boxed(),
+            stderr_tail: tokio::spawn(server(server_end)).map(Result::unwrap).boxed(),
         })
     };
     (Ssh::with_dialer(&address, dial), count)
 }
 
-fn served(meant: &Path, dir: &Path) -> (Ssh, Arc<AtomicUsize>) {
+fn client_with_server(requested_dir: &Path, dir: &Path) -> (Ssh, Arc<AtomicUsize>) {
     let dir = dir.to_owned();
-    client(meant, move |far| {
+    client(requested_dir, move |far| {
         let (dir, (from, to)) = (dir.clone(), split(far));
         async move {
             serve(&dir, false, from, to)
@@ -58,36 +58,36 @@ fn served(meant: &Path, dir: &Path) -> (Ssh, Arc<AtomicUsize>) {
 #[tokio::test]
 async fn served_directory_conforms_and_connection_survives_a_cancelled_call() {
     let dir = TempDir::new().unwrap();
-    let (place, connections) = served(dir.path(), dir.path());
-    assert_conforms(&place).await;
+    let (destination, connections) = client_with_server(dir.path(), dir.path());
+    assert_conforms(&destination).await;
 
-    let mut dropped = place.create("big", noise(1, 4 << 20));
+    let mut dropped = destination.create("big", noise(1, 4 << 20));
     assert!(poll!(&mut dropped).is_pending());
     tokio::task::yield_now().await;
     drop(dropped);
-    assert_eq!(place.read(LABELS[0], None).await.unwrap(), "label");
+    assert_eq!(destination.read(LABELS[0], None).await.unwrap(), "label");
     assert_eq!(connections.load(Ordering::Relaxed), 1);
 }
 
 #[tokio::test(start_paused = true)]
 async fn login_failure_reaches_all_callers_and_delays_the_retry() {
-    let (place, connections) = served(Path::new("/other"), Path::new("/archive"));
-    for outcome in join_all((0..40).map(|_| place.list(""))).await {
+    let (destination, connections) = client_with_server(Path::new("/other"), Path::new("/archive"));
+    for outcome in join_all((0..40).map(|_| destination.list(""))).await {
         assert_eq!(
             outcome.unwrap_err().text,
             "reach ssh://vault/other: this key reaches only /archive"
         );
     }
     assert_eq!(connections.load(Ordering::Relaxed), 1);
-    sleep(SSH_AGAIN_AFTER).await;
-    place.list("").await.unwrap_err();
+    sleep(SSH_RETRY_DELAY).await;
+    destination.list("").await.unwrap_err();
     assert_eq!(connections.load(Ordering::Relaxed), 2);
 
-    let (place, _) = client(Path::new("/a"), |mut far| async move {
-        far.write_all(b"\x1b[1mWelcome to the vault").await.unwrap();
+    let (destination, _) = client(Path::new("/a"), |mut server_end| async move {
+        server_end.write_all(b"\x1b[1mWelcome to the vault").await.unwrap();
         "\x1b[2Jbye\n".to_owned()
     });
-    let text = place.list("").await.unwrap_err().text;
+    let text = destination.list("").await.unwrap_err().text;
     assert!(
         text.contains(r"\x1b[1mWelcome") && text.ends_with(r"at login?; \u{1b}[2Jbye"),
         "{text}"
@@ -98,29 +98,33 @@ async fn login_failure_reaches_all_callers_and_delays_the_retry() {
 async fn slow_connection_succeeds_and_idle_connection_times_out() {
     // The server reads one chunk of a request per pause, and then reports success.
     let with_pause = |pause: Duration| {
-        client(Path::new("/a"), move |mut far| async move {
-            let (pulse, done) = (IdleTimer::new(), |number| Frame::new(number, &[0_u8; 0], Bytes::new()));
-            far.write_all(GREETING).await.unwrap();
-            expect_greeting(&mut far).await.unwrap();
-            Frame::read(&mut far, &pulse).await.unwrap();
-            done(0).write(&mut far, &pulse).await.unwrap();
+        client(Path::new("/a"), move |mut server_end| async move {
+            let (idle_timer, success_reply) = (IdleTimer::new(), |number| Frame::new(number, &[0_u8; 0], Bytes::new()));
+            server_end.write_all(GREETING).await.unwrap();
+            expect_greeting(&mut server_end).await.unwrap();
+            Frame::read(&mut server_end, &idle_timer).await.unwrap();
+            success_reply(0).write(&mut server_end, &idle_timer).await.unwrap();
             for _ in 0..10 {
                 sleep(pause).await;
-                let _ = far.read_exact(&mut vec![0; LINE_STEP_BYTES]).await;
+                let _ = server_end.read_exact(&mut vec![0; TRANSFER_STEP_BYTES]).await;
             }
-            let _ = done(1).write(&mut far, &pulse).await;
-            let _ = far.read_to_end(&mut Vec::new()).await;
+            let _ = success_reply(1).write(&mut server_end, &idle_timer).await;
+            let _ = server_end.read_to_end(&mut Vec::new()).await;
             String::new()
         })
     };
-    let (began, bytes) = (Instant::now(), noise(0, 10 * LINE_STEP_BYTES));
-    with_pause(LINE_SILENT_MAX / 3)
+    let (start, bytes) = (Instant::now(), noise(0, 10 * TRANSFER_STEP_BYTES));
+    with_pause(TRANSFER_IDLE_TIMEOUT / 3)
         .0
         .create("a", bytes.clone())
         .await
         .unwrap();
-    assert!(began.elapsed() > 3 * LINE_SILENT_MAX);
-    let error = with_pause(2 * LINE_SILENT_MAX).0.create("a", bytes).await.unwrap_err();
+    assert!(start.elapsed() > 3 * TRANSFER_IDLE_TIMEOUT);
+    let error = with_pause(2 * TRANSFER_IDLE_TIMEOUT)
+        .0
+        .create("a", bytes)
+        .await
+        .unwrap_err();
     assert!(error.text.ends_with("the server has stopped answering"), "{error}");
 }
 
@@ -132,46 +136,46 @@ async fn requests_cannot_escape_the_directory_or_alter_append_only_files() {
     fs::write(root.join(LABELS[0]), "label").unwrap();
     fs::write(&outside, "secret").unwrap();
 
-    let beside = top.path().join("new");
-    let more = [
+    let sibling = top.path().join("new");
+    let escaping_names = [
         "",
         LABELS[0],
         "../new",
         outside.to_str().unwrap(),
-        beside.to_str().unwrap(),
+        sibling.to_str().unwrap(),
     ];
     let mut requests = vec![(Op::Open, root.to_str().unwrap())];
-    for name in more.into_iter().chain(INVALID_NAMES) {
+    for name in escaping_names.into_iter().chain(INVALID_NAMES) {
         requests.extend([Op::Create, Op::Read, Op::List, Op::Delete, Op::Sweep, Op::Open].map(|op| (op, name)));
     }
-    let (mut whole, pulse) = (GREETING.to_vec(), IdleTimer::new());
+    let (mut encoded_requests, idle_timer) = (GREETING.to_vec(), IdleTimer::new());
     for (number, (op, name)) in (0..).zip(&requests) {
         let (op, name, range) = (*op, (*name).to_owned(), Some((0, u64::MAX)));
         let frame = Frame::new(number, &Request { op, name, range }, "x".into());
-        frame.write(&mut whole, &pulse).await.unwrap();
+        frame.write(&mut encoded_requests, &idle_timer).await.unwrap();
     }
 
     for seed in 0..100 {
         // The first round sends the requests unchanged. The others corrupt bytes and end early.
-        let (mut input, mut output) = (whole.clone(), Vec::new());
+        let (mut input, mut output) = (encoded_requests.clone(), Vec::new());
         if seed > 0 {
-            let dice = noise(seed, 12);
-            for [high, low, byte] in dice.as_chunks().0 {
-                input[usize::from(u16::from_be_bytes([*high, *low])) % whole.len()] = *byte;
+            let random_bytes = noise(seed, 12);
+            for [high, low, byte] in random_bytes.as_chunks().0 {
+                input[usize::from(u16::from_be_bytes([*high, *low])) % encoded_requests.len()] = *byte;
             }
-            input.truncate(whole.len() - usize::from(dice[0]));
+            input.truncate(encoded_requests.len() - usize::from(random_bytes[0]));
         }
         let ended = serve(&root, true, &input[..], &mut output).await;
-        let (mut replies, mut done) = (&output[GREETING.len()..], Vec::new());
-        while let Some(reply) = Frame::read(&mut replies, &pulse).await.unwrap() {
+        let (mut replies, mut succeeded) = (&output[GREETING.len()..], Vec::new());
+        while let Some(reply) = Frame::read(&mut replies, &idle_timer).await.unwrap() {
             let number = reply.number as usize;
-            done.extend(reply.outcome().ok().map(|_| number));
+            succeeded.extend(reply.outcome().ok().map(|_| number));
         }
         if seed == 0 {
             ended.unwrap();
-            done.sort_unstable();
-            let done: Vec<_> = done[1..].iter().map(|number| requests[*number]).collect();
-            assert_eq!(done, [(Op::List, ""), (Op::Read, LABELS[0])]);
+            succeeded.sort_unstable();
+            let succeeded: Vec<_> = succeeded[1..].iter().map(|number| requests[*number]).collect();
+            assert_eq!(succeeded, [(Op::List, ""), (Op::Read, LABELS[0])]);
         }
         assert!(!output.windows(6).any(|part| part == b"secret"), "{seed}");
         assert_eq!(fs::read(root.join(LABELS[0])).unwrap(), b"label", "{seed}");

@@ -26,9 +26,9 @@ use rustls::{ClientConfig, RootCertStore};
 use tokio::sync::OnceCell;
 
 use super::causes;
-use crate::limits::{ARCHIVE_FILE_BYTES_MAX, LINE_SILENT_MAX, PLACE_OPENED_WITHIN};
-use crate::place::idle_timer::IdleTimer;
-use crate::place::{PlaceError, PlaceErrorKind};
+use crate::destination::idle_timer::IdleTimer;
+use crate::destination::{DestinationError, DestinationErrorKind};
+use crate::limits::{ARCHIVE_FILE_BYTES_MAX, DESTINATION_CONNECT_TIMEOUT, TRANSFER_IDLE_TIMEOUT};
 
 type Pool = Client<HttpsConnector<connect::HttpConnector>, BoxBody<Bytes, HttpError>>;
 
@@ -58,9 +58,9 @@ impl Transport {
 
     async fn exchange(&self, request: HttpRequest, idle_timer: &IdleTimer) -> Result<HttpResponse, HttpError> {
         let roots = self.roots.clone();
-        let make = || async { tokio::task::spawn_blocking(move || build_pool(roots)).await? };
-        let pool = self.pool.get_or_try_init(make).await;
-        let pool = pool.map_err(|error| permanent_error(PlaceErrorKind::Other.with_cause(error.to_string())))?;
+        let init_pool = || async { tokio::task::spawn_blocking(move || build_pool(roots)).await? };
+        let pool = self.pool.get_or_try_init(init_pool).await;
+        let pool = pool.map_err(|error| permanent_error(DestinationErrorKind::Other.with_cause(error.to_string())))?;
         let track_progress = |idle_timer: IdleTimer| {
             move |frame: hyper::body::Frame<Bytes>| {
                 idle_timer.record_progress();
@@ -108,7 +108,7 @@ fn build_pool(roots: Option<Arc<RootCertStore>>) -> io::Result<Pool> {
     let mut tcp = connect::HttpConnector::new();
     tcp.enforce_http(false);
     tcp.set_nodelay(true);
-    tcp.set_connect_timeout(Some(PLACE_OPENED_WITHIN));
+    tcp.set_connect_timeout(Some(DESTINATION_CONNECT_TIMEOUT));
     let connector = builder.https_or_http().enable_http1().wrap_connector(tcp);
     Ok(Client::builder(TokioExecutor::new())
         .pool_timer(TokioTimer::new())
@@ -116,17 +116,17 @@ fn build_pool(roots: Option<Arc<RootCertStore>>) -> io::Result<Pool> {
 }
 
 /// Wraps an error so that the library retries. All our requests are safe to retry.
-fn retryable_error(error: PlaceError) -> HttpError {
+fn retryable_error(error: DestinationError) -> HttpError {
     HttpError::new(HttpErrorKind::Request, error)
 }
 
-fn permanent_error(error: PlaceError) -> HttpError {
+fn permanent_error(error: DestinationError) -> HttpError {
     HttpError::new(HttpErrorKind::Unknown, error)
 }
 
 fn connection_error(error: &(dyn std::error::Error + 'static)) -> HttpError {
     let cause = causes(error).last().unwrap_or(error);
-    retryable_error(PlaceErrorKind::Other.with_cause(format!("the connection to the server failed: {cause}")))
+    retryable_error(DestinationErrorKind::Other.with_cause(format!("the connection to the server failed: {cause}")))
 }
 
 /// Maps an HTTP status and an XML error body to an error.
@@ -134,18 +134,18 @@ fn response_error(status: StatusCode, body: &str, is_conditional: bool) -> HttpE
     let field = |name: &str| Some(body.split_once(&format!("<{name}>"))?.1.split_once('<')?.0);
     let code = field("Code").unwrap_or_default();
     let kind = match status.as_u16() {
-        _ if status == StatusCode::INSUFFICIENT_STORAGE || code.contains("Quota") => PlaceErrorKind::Full,
-        404 if code != "NoSuchBucket" => PlaceErrorKind::NotFound,
-        304 | 412 => PlaceErrorKind::Exists,
-        401 | 403 => PlaceErrorKind::Denied,
-        _ => PlaceErrorKind::Other,
+        _ if status == StatusCode::INSUFFICIENT_STORAGE || code.contains("Quota") => DestinationErrorKind::Full,
+        404 if code != "NoSuchBucket" => DestinationErrorKind::NotFound,
+        304 | 412 => DestinationErrorKind::Exists,
+        401 | 403 => DestinationErrorKind::Denied,
+        _ => DestinationErrorKind::Other,
     };
     let details = [field("Code"), field("Message")].into_iter().flatten();
     let details: String = details.flat_map(|part| [": ", part]).collect();
-    let names = |header: &str| body.to_ascii_lowercase().contains(header);
+    let mentions = |header: &str| body.to_ascii_lowercase().contains(header);
     let advice = match status.as_u16() {
         301 => "; is the region right?",
-        400 | 501 if is_conditional && (status == 501 || code == "NotImplemented" || names("if-none-match")) => {
+        400 | 501 if is_conditional && (status == 501 || code == "NotImplemented" || mentions("if-none-match")) => {
             "; backups need a server with conditional writes (If-None-Match), and this one has none"
         }
         _ => "",
@@ -158,7 +158,7 @@ fn response_error(status: StatusCode, body: &str, is_conditional: bool) -> HttpE
 }
 
 /// Whether a [`response_error`] may be due to a header that the server does not know.
-pub(super) fn is_unsupported(error: &PlaceError) -> bool {
+pub(super) fn is_unsupported(error: &DestinationError) -> bool {
     let is_status = |status: &StatusCode| error.text.contains(&format!("the server answers {status}"));
     [StatusCode::BAD_REQUEST, StatusCode::NOT_IMPLEMENTED]
         .iter()
@@ -170,11 +170,11 @@ impl HttpService for Transport {
     async fn call(&self, request: HttpRequest) -> Result<HttpResponse, HttpError> {
         let idle_timer = IdleTimer::new();
         let response = idle_timer
-            .run_with_timeout(LINE_SILENT_MAX, self.exchange(request, &idle_timer))
+            .run_with_timeout(TRANSFER_IDLE_TIMEOUT, self.exchange(request, &idle_timer))
             .await;
         response.unwrap_or_else(|| {
             Err(permanent_error(
-                PlaceErrorKind::Other.with_cause("the server does not answer"),
+                DestinationErrorKind::Other.with_cause("the server does not answer"),
             ))
         })
     }

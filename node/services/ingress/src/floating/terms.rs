@@ -6,7 +6,7 @@ use cluster_directory::FloatingTerm;
 use mail_model::NodeId;
 use tokio::time::Instant;
 
-use crate::dns::limits::{HOLDER_SILENT_AFTER, OVERLAP_ENDS_AFTER, RELUCTANT_FOR};
+use crate::dns::limits::{ADDRESS_OVERLAP_DELAY, HOLDER_SILENCE_TIMEOUT, UNHEALTHY_CLAIM_DELAY};
 
 /// Whether a node should hold the addresses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,7 +21,7 @@ pub(super) enum Fitness {
 /// What a node observes right after a quorum has answered.
 #[derive(Clone, Copy)]
 pub(super) struct Observation {
-    pub(super) turn: FloatingTerm,
+    pub(super) term: FloatingTerm,
     pub(super) fitness: Fitness,
     pub(super) is_holder_silent: bool,
 }
@@ -32,11 +32,11 @@ pub(super) enum Step {
     Wait,
     Hold,
     /// Propose the next term.
-    Pass(FloatingTerm),
+    Propose(FloatingTerm),
 }
 
 /// One node's state for these decisions.
-pub(super) struct TurnTracker {
+pub(super) struct TermTracker {
     node: NodeId,
     /// The last term, and when this node first saw it. The term began before that time.
     last_seen: Option<(FloatingTerm, Instant)>,
@@ -45,7 +45,7 @@ pub(super) struct TurnTracker {
     started_as_holder_at: Option<Instant>,
 }
 
-impl TurnTracker {
+impl TermTracker {
     pub(super) fn new(node: NodeId) -> Self {
         Self {
             node,
@@ -56,53 +56,53 @@ impl TurnTracker {
     }
 
     pub(super) fn step(&mut self, observation: &Observation, now: Instant) -> Step {
-        let (turn, since) = (observation.turn, self.observe(observation.turn, now));
+        let (term, since) = (observation.term, self.observe(observation.term, now));
         self.silent_since = observation.is_holder_silent.then(|| self.silent_since.unwrap_or(now));
         let is_lost = self
             .silent_since
-            .is_some_and(|since| now >= since + HOLDER_SILENT_AFTER);
-        let is_own = turn.holder == Some(self.node);
-        match (turn.holder, observation.fitness) {
-            (_, Fitness::Unable) if is_own => self.leave(turn, now).map_or(Step::Wait, Step::Pass),
-            _ if is_own && !may_overlap(turn, since, now) => Step::Hold,
-            (Some(_), _) if is_lost => Step::Pass(next_turn(turn, None, true)),
+            .is_some_and(|since| now >= since + HOLDER_SILENCE_TIMEOUT);
+        let is_holder = term.holder == Some(self.node);
+        match (term.holder, observation.fitness) {
+            (_, Fitness::Unable) if is_holder => self.leave(term, now).map_or(Step::Wait, Step::Propose),
+            _ if is_holder && !may_overlap(term, since, now) => Step::Hold,
+            (Some(_), _) if is_lost => Step::Propose(next_term(term, None, true)),
             (Some(_), _) | (None, Fitness::Unable) => Step::Wait,
-            (None, Fitness::LastResort) if now < since + RELUCTANT_FOR => Step::Wait,
-            (None, _) => Step::Pass(next_turn(turn, Some(self.node), may_overlap(turn, since, now))),
+            (None, Fitness::LastResort) if now < since + UNHEALTHY_CLAIM_DELAY => Step::Wait,
+            (None, _) => Step::Propose(next_term(term, Some(self.node), may_overlap(term, since, now))),
         }
     }
 
     /// Returns the term that follows when this node has dropped the addresses, or `None` if this node is not the holder.
-    pub(super) fn leave(&mut self, turn: FloatingTerm, now: Instant) -> Option<FloatingTerm> {
-        let since = self.observe(turn, now);
+    pub(super) fn leave(&mut self, term: FloatingTerm, now: Instant) -> Option<FloatingTerm> {
+        let since = self.observe(term, now);
         // A process that was killed a moment ago may have left the addresses on this machine.
-        let is_unsure = may_overlap(turn, since, now)
+        let is_unsure = may_overlap(term, since, now)
             || self
                 .started_as_holder_at
-                .is_some_and(|at| now < at + OVERLAP_ENDS_AFTER);
-        (turn.holder == Some(self.node)).then(|| next_turn(turn, None, is_unsure))
+                .is_some_and(|started_at| now < started_at + ADDRESS_OVERLAP_DELAY);
+        (term.holder == Some(self.node)).then(|| next_term(term, None, is_unsure))
     }
 
     /// Records a term, and returns when this node first saw it.
-    fn observe(&mut self, turn: FloatingTerm, now: Instant) -> Instant {
+    fn observe(&mut self, term: FloatingTerm, now: Instant) -> Instant {
         match self.last_seen {
-            Some((seen, since)) if seen == turn => return since,
-            None if turn.holder == Some(self.node) => self.started_as_holder_at = Some(now),
+            Some((last_term, since)) if last_term == term => return since,
+            None if term.holder == Some(self.node) => self.started_as_holder_at = Some(now),
             _ => {}
         }
-        (self.last_seen, self.silent_since) = (Some((turn, now)), None);
+        (self.last_seen, self.silent_since) = (Some((term, now)), None);
         now
     }
 }
 
 /// Whether an earlier holder may still have the addresses.
-fn may_overlap(turn: FloatingTerm, since: Instant, now: Instant) -> bool {
-    turn.may_overlap && now < since + OVERLAP_ENDS_AFTER
+fn may_overlap(term: FloatingTerm, since: Instant, now: Instant) -> bool {
+    term.may_overlap && now < since + ADDRESS_OVERLAP_DELAY
 }
 
-fn next_turn(turn: FloatingTerm, holder: Option<NodeId>, may_overlap: bool) -> FloatingTerm {
+fn next_term(term: FloatingTerm, holder: Option<NodeId>, may_overlap: bool) -> FloatingTerm {
     FloatingTerm {
-        number: turn.number + 1,
+        number: term.number + 1,
         holder,
         may_overlap,
     }
@@ -112,11 +112,11 @@ fn next_turn(turn: FloatingTerm, holder: Option<NodeId>, may_overlap: bool) -> F
 mod tests {
     use std::time::Duration;
 
-    use membership::contact::limits::CONTACT_LASTS;
+    use membership::contact::limits::CONTACT_TTL;
     use proptest::prelude::*;
 
     use super::*;
-    use crate::dns::limits::FAILOVER_WITHIN;
+    use crate::dns::limits::FAILOVER_TIME_MAX;
 
     const SECOND: Duration = Duration::from_secs(1);
 
@@ -128,11 +128,11 @@ mod tests {
     }
 
     struct Machine {
-        turns: TurnTracker,
+        turns: TermTracker,
         /// The process has added the addresses, and would remove them.
         has_added: bool,
         /// When the kernel drops them.
-        until: Instant,
+        expires_at: Instant,
     }
 
     fn id(node: usize) -> NodeId {
@@ -143,9 +143,9 @@ mod tests {
         fn new() -> Self {
             let now = Instant::now();
             let machines = [0, 1, 2].map(|node| Machine {
-                turns: TurnTracker::new(id(node)),
+                turns: TermTracker::new(id(node)),
                 has_added: false,
-                until: now,
+                expires_at: now,
             });
             let turn = FloatingTerm::default();
             Self { now, turn, machines }
@@ -154,18 +154,18 @@ mod tests {
         fn poll(&mut self, node: usize, fitness: Fitness, is_holder_silent: bool) {
             let (turn, machine) = (self.turn, &mut self.machines[node]);
             let is_holder_silent = is_holder_silent && turn.holder.is_some_and(|holder| holder != id(node));
-            let sight = Observation {
-                turn,
+            let observation = Observation {
+                term: turn,
                 fitness,
                 is_holder_silent,
             };
-            match machine.turns.step(&sight, self.now) {
-                Step::Hold => (machine.has_added, machine.until) = (true, self.now + CONTACT_LASTS + SECOND),
+            match machine.turns.step(&observation, self.now) {
+                Step::Hold => (machine.has_added, machine.expires_at) = (true, self.now + CONTACT_TTL + SECOND),
                 step => {
                     if std::mem::take(&mut machine.has_added) {
-                        machine.until = self.now;
+                        machine.expires_at = self.now;
                     }
-                    if let Step::Pass(next) = step {
+                    if let Step::Propose(next) = step {
                         self.turn = next;
                     }
                 }
@@ -173,12 +173,14 @@ mod tests {
         }
 
         fn holders(&self) -> Vec<usize> {
-            (0..3).filter(|node| self.now < self.machines[*node].until).collect()
+            (0..3)
+                .filter(|node| self.now < self.machines[*node].expires_at)
+                .collect()
         }
 
         /// Seconds until `node` holds the addresses, if it checks once a second.
         fn seconds_until_held(&mut self, node: usize, fitness: Fitness, is_holder_silent: bool) -> u64 {
-            let found = (0..FAILOVER_WITHIN.as_secs()).find(|_| {
+            let found = (0..FAILOVER_TIME_MAX.as_secs()).find(|_| {
                 self.now += SECOND;
                 self.poll(node, fitness, is_holder_silent);
                 self.holders() == [node]
@@ -189,23 +191,23 @@ mod tests {
 
     #[test]
     fn i17_takeover_waits_after_a_silent_holder_but_not_a_clean_handover() {
-        let mut site = Fixture::new();
-        assert_eq!(site.seconds_until_held(0, Fitness::Preferred, false), 1);
-        assert_eq!(site.seconds_until_held(1, Fitness::Preferred, true), 14);
-        site.poll(1, Fitness::Unable, false);
-        assert_eq!(site.seconds_until_held(2, Fitness::Preferred, false), 1);
+        let mut fixture = Fixture::new();
+        assert_eq!(fixture.seconds_until_held(0, Fitness::Preferred, false), 1);
+        assert_eq!(fixture.seconds_until_held(1, Fitness::Preferred, true), 14);
+        fixture.poll(1, Fitness::Unable, false);
+        assert_eq!(fixture.seconds_until_held(2, Fitness::Preferred, false), 1);
     }
 
     #[test]
     fn drained_node_claims_last_but_keeps_addresses_it_holds() {
-        let mut site = Fixture::new();
-        assert_eq!(site.seconds_until_held(0, Fitness::LastResort, false), 4);
+        let mut fixture = Fixture::new();
+        assert_eq!(fixture.seconds_until_held(0, Fitness::LastResort, false), 4);
         for _ in 0..60 {
-            site.now += SECOND;
-            site.poll(0, Fitness::LastResort, false);
-            site.poll(1, Fitness::Preferred, false);
+            fixture.now += SECOND;
+            fixture.poll(0, Fitness::LastResort, false);
+            fixture.poll(1, Fitness::Preferred, false);
         }
-        assert_eq!((site.holders(), site.turn.number), (vec![0], 1));
+        assert_eq!((fixture.holders(), fixture.turn.number), (vec![0], 1));
     }
 
     proptest! {
@@ -218,7 +220,7 @@ mod tests {
             for (node, luck, is_holder_silent, pause_ms) in looks {
                 site.now += Duration::from_millis(pause_ms);
                 if luck == 0 {
-                    (site.machines[node].turns, site.machines[node].has_added) = (TurnTracker::new(id(node)), false);
+                    (site.machines[node].turns, site.machines[node].has_added) = (TermTracker::new(id(node)), false);
                     continue;
                 }
                 site.poll(node, if luck == 1 { Fitness::Unable } else { Fitness::Preferred }, is_holder_silent);

@@ -17,7 +17,7 @@ pub struct TracedCall {
     /// Relative to the mount point.
     pub path: PathBuf,
     /// How many calls of that kind on that path came before it.
-    pub earlier: usize,
+    pub occurrence: usize,
     /// The offsets that a read asks for.
     pub range: Option<Range<u64>>,
 }
@@ -44,41 +44,41 @@ pub enum CallFault {
 pub(super) struct Trace {
     pub(super) calls: Vec<TracedCall>,
     pub(super) fault: Option<(TracedCall, CallFault)>,
-    pub(super) has_struck: bool,
+    pub(super) is_triggered: bool,
 }
 
 impl Trace {
     /// Records a call. Returns a decision if the fault applies to it.
-    pub(super) fn decide(&mut self, subject: &CallInfo) -> Option<Decision> {
-        if self.has_struck && matches!(self.fault, Some((_, CallFault::PowerCut))) {
-            return Some(Decision::Fails(Errno::EIO));
+    pub(super) fn decide(&mut self, call_info: &CallInfo) -> Option<Decision> {
+        if self.is_triggered && matches!(self.fault, Some((_, CallFault::PowerCut))) {
+            return Some(Decision::Fail(Errno::EIO));
         }
         // Only the first page of a listing reads the directory.
-        if subject.call == Call::List && subject.range.as_ref().is_none_or(|range| range.start > 0) {
+        if call_info.call == Call::List && call_info.range.as_ref().is_none_or(|range| range.start > 0) {
             return None;
         }
-        let is_alike = |other: &TracedCall| other.call == subject.call && other.path == subject.path;
-        let earlier = self.calls.iter().rfind(|other| is_alike(other));
-        let earlier = earlier.map_or(0, |last| last.earlier + 1);
+        let is_same_call = |other: &TracedCall| other.call == call_info.call && other.path == call_info.path;
+        let occurrence = self.calls.iter().rfind(|other| is_same_call(other));
+        let occurrence = occurrence.map_or(0, |last| last.occurrence + 1);
         self.calls.push(TracedCall {
-            call: subject.call,
-            path: subject.path.clone(),
-            earlier,
-            range: subject.range.clone(),
+            call: call_info.call,
+            path: call_info.path.clone(),
+            occurrence,
+            range: call_info.range.clone(),
         });
-        let (target, wrong) = self.fault.as_ref()?;
-        if !is_alike(target) || target.earlier != earlier {
+        let (target, call_fault) = self.fault.as_ref()?;
+        if !is_same_call(target) || target.occurrence != occurrence {
             return None;
         }
-        self.has_struck = true;
-        let mut twist = Corruption::default();
-        match *wrong {
-            CallFault::Bit(bit) => twist.flip = Some(bit),
-            CallFault::Zeros => twist.is_zeroed = true,
-            CallFault::End => twist.is_empty = true,
-            CallFault::Listing(listing) => twist.listing = Some((listing, earlier as u64)),
-            CallFault::Error | CallFault::PowerCut => return Some(Decision::Fails(Errno::EIO)),
+        self.is_triggered = true;
+        let mut corruption = Corruption::default();
+        match *call_fault {
+            CallFault::Bit(bit) => corruption.flip = Some(bit),
+            CallFault::Zeros => corruption.is_zeroed = true,
+            CallFault::End => corruption.is_empty = true,
+            CallFault::Listing(listing) => corruption.listing = Some((listing, occurrence as u64)),
+            CallFault::Error | CallFault::PowerCut => return Some(Decision::Fail(Errno::EIO)),
         }
-        Some(Decision::Done(twist))
+        Some(Decision::Perform(corruption))
     }
 }

@@ -20,7 +20,7 @@ use tokio::net::TcpListener;
 use super::*;
 use crate::{Archive, KeyId, Label};
 
-const PAGE: usize = 7;
+const LIST_PAGE_SIZE: usize = 7;
 
 #[derive(Default)]
 struct Bucket {
@@ -31,53 +31,53 @@ struct Bucket {
     has_lock: bool,
     /// Number of writes rejected for having a checksum. `None` if the server accepts checksums.
     refused_checksums: Option<u32>,
-    conditions: Conditions,
+    conditions: ConditionalWriteSupport,
 }
 
 /// How the server handles `If-None-Match`.
 #[derive(Clone, Copy, Default, PartialEq)]
-enum Conditions {
+enum ConditionalWriteSupport {
     #[default]
     Obeys,
     Refuses,
     Ignores,
 }
 
-fn refusal(status: u16, code: &str) -> Response<Full<Bytes>> {
+fn error_response(status: u16, code: &str) -> Response<Full<Bytes>> {
     let body = format!("<Error><Code>{code}</Code></Error>");
     Response::builder().status(status).body(body.into()).unwrap()
 }
 
 impl Bucket {
-    fn answer(&mut self, head: &Parts, body: Bytes) -> Response<Full<Bytes>> {
+    fn respond(&mut self, head: &Parts, body: Bytes) -> Response<Full<Bytes>> {
         let header = |name: &str| head.headers.get(name).map(|value| value.to_str().unwrap());
         assert!(header("authorization").unwrap().contains("Credential=ann/"));
         if let Some((status, code)) = self.refusals.pop_front() {
-            return refusal(status, code);
+            return error_response(status, code);
         }
         let Some(key) = head.uri.path().strip_prefix("/bucket/") else {
             return Response::new(self.page(head).into());
         };
         let checksum = STANDARD.encode(digest(&SHA256, &body));
         if self.has_lock && head.method == "PUT" && header("x-amz-checksum-sha256") != Some(&checksum) {
-            return refusal(400, "InvalidRequest");
+            return error_response(400, "InvalidRequest");
         }
         if let Some((refused, _)) = self.refused_checksums.as_mut().zip(header("x-amz-checksum-sha256")) {
             *refused += 1;
-            return refusal(400, "InvalidArgument");
+            return error_response(400, "InvalidArgument");
         }
-        let condition = header("if-none-match").filter(|_| self.conditions != Conditions::Ignores);
-        if condition.is_some() && self.conditions == Conditions::Refuses {
-            return refusal(501, "NotImplemented");
+        let condition = header("if-none-match").filter(|_| self.conditions != ConditionalWriteSupport::Ignores);
+        if condition.is_some() && self.conditions == ConditionalWriteSupport::Refuses {
+            return error_response(501, "NotImplemented");
         }
         match (head.method.as_str(), self.files.get(key), header("range")) {
-            ("PUT", Some(_), _) if condition == Some("*") => return refusal(412, "PreconditionFailed"),
+            ("PUT", Some(_), _) if condition == Some("*") => return error_response(412, "PreconditionFailed"),
             ("PUT", ..) => self.files.insert(key.to_owned(), body),
             ("DELETE", ..) => self.files.remove(key),
-            (_, None, _) => return refusal(404, "NoSuchKey"),
+            (_, None, _) => return error_response(404, "NoSuchKey"),
             (_, Some(file), None) => {
-                let whole = Response::builder().header("content-length", file.len());
-                return whole.body(file.clone().into()).unwrap();
+                let full_response = Response::builder().header("content-length", file.len());
+                return full_response.body(file.clone().into()).unwrap();
             }
             (_, Some(file), Some(range)) => {
                 let (first, last) = range["bytes=".len()..].split_once('-').unwrap();
@@ -108,7 +108,7 @@ impl Bucket {
         let start = query
             .get("continuation-token")
             .map_or(0, |token| token.parse().unwrap());
-        let end = entries.len().min(start + PAGE);
+        let end = entries.len().min(start + LIST_PAGE_SIZE);
         let next = (end < entries.len()).then(|| format!("<NextContinuationToken>{end}</NextContinuationToken>"));
         let (entries, next) = (entries[start..end].concat(), next.unwrap_or_default());
         format!("<ListBucketResult>{entries}{next}</ListBucketResult>")
@@ -129,7 +129,7 @@ async fn server() -> (Credential, Arc<Mutex<Bucket>>) {
         let (bucket, (head, body)) = (served.clone(), request.into_parts());
         async move {
             let body = body.collect().await.unwrap().to_bytes();
-            Ok::<_, Infallible>(bucket.lock().unwrap().answer(&head, body))
+            Ok::<_, Infallible>(bucket.lock().unwrap().respond(&head, body))
         }
     });
     tokio::spawn(async move {
@@ -140,31 +140,31 @@ async fn server() -> (Credential, Arc<Mutex<Bucket>>) {
     (credential, bucket)
 }
 
-fn at(address: &str, credential: &Credential) -> Result<Arc<dyn Place>, PlaceError> {
+fn connect_to(address: &str, credential: &Credential) -> Result<Arc<dyn Destination>, DestinationError> {
     connect(&address.parse().unwrap(), credential)
 }
 
 #[tokio::test]
 async fn bucket_conforms_with_and_without_a_prefix() {
     let (credential, bucket) = server().await;
-    assert_conforms(&*at("s3://bucket", &credential).unwrap()).await;
+    assert_conforms(&*connect_to("s3://bucket", &credential).unwrap()).await;
     let others = ["site/mail/", "site/mailx"].map(|key| (key.to_owned(), Bytes::new()));
     bucket.lock().unwrap().files.extend(others);
-    assert_conforms(&*at("s3://bucket/site/mail", &credential).unwrap()).await;
+    assert_conforms(&*connect_to("s3://bucket/site/mail", &credential).unwrap()).await;
 }
 
 #[tokio::test]
 async fn bucket_with_object_lock_accepts_every_write() {
     let (credential, bucket) = server().await;
     bucket.lock().unwrap().has_lock = true;
-    assert_conforms(&*at("s3://bucket", &credential).unwrap()).await;
+    assert_conforms(&*connect_to("s3://bucket", &credential).unwrap()).await;
 }
 
 #[tokio::test]
 async fn checksums_are_omitted_if_the_server_rejects_them() {
     let (credential, bucket) = server().await;
     bucket.lock().unwrap().refused_checksums = Some(0);
-    assert_conforms(&*at("s3://bucket", &credential).unwrap()).await;
+    assert_conforms(&*connect_to("s3://bucket", &credential).unwrap()).await;
     assert_eq!(bucket.lock().unwrap().refused_checksums, Some(1));
 }
 
@@ -179,14 +179,17 @@ async fn missing_support_for_conditional_writes_is_detected() {
             sealed_key: Vec::new(),
             sealed_authority_key: String::new(),
         };
-        Archive::create(at("s3://bucket", &credential)?, label)
+        Archive::create(connect_to("s3://bucket", &credential)?, label)
             .await?
             .replaces_files()
             .await
     };
-    assert_eq!(replaces_files(Conditions::Obeys).await, Ok(false));
-    assert_eq!(replaces_files(Conditions::Ignores).await, Ok(true));
-    let error = replaces_files(Conditions::Refuses).await.unwrap_err().to_string();
+    assert_eq!(replaces_files(ConditionalWriteSupport::Obeys).await, Ok(false));
+    assert_eq!(replaces_files(ConditionalWriteSupport::Ignores).await, Ok(true));
+    let error = replaces_files(ConditionalWriteSupport::Refuses)
+        .await
+        .unwrap_err()
+        .to_string();
     assert!(
         error.contains("NotImplemented; backups need a server with conditional writes"),
         "{error}"
@@ -196,40 +199,40 @@ async fn missing_support_for_conditional_writes_is_detected() {
 #[tokio::test]
 async fn error_responses_are_classified_and_temporary_ones_retried() {
     let (credential, bucket) = server().await;
-    let place = at("s3://bucket", &credential).unwrap();
+    let destination = connect_to("s3://bucket", &credential).unwrap();
     let refuse = |status, code| bucket.lock().unwrap().refusals.push_back((status, code));
     refuse(409, "ConditionalRequestConflict");
     refuse(503, "SlowDown");
-    label(&*place).await;
+    write_label(&*destination).await;
     assert_eq!(bucket.lock().unwrap().files.len(), 1);
-    for (status, code, meant) in [
-        (404, "NoSuchBucket", PlaceErrorKind::Other),
-        (403, "AccessDenied", PlaceErrorKind::Denied),
-        (507, "StorageFull", PlaceErrorKind::Full),
+    for (status, code, expected_kind) in [
+        (404, "NoSuchBucket", DestinationErrorKind::Other),
+        (403, "AccessDenied", DestinationErrorKind::Denied),
+        (507, "StorageFull", DestinationErrorKind::Full),
     ] {
         (0..3).for_each(|_| refuse(status, code));
-        let (read, listed) = (place.read("a", None).await, place.list("a").await);
-        for outcome in [read.map(drop), listed.map(drop), place.delete("a").await] {
+        let (read, listed) = (destination.read("a", None).await, destination.list("a").await);
+        for outcome in [read.map(drop), listed.map(drop), destination.delete("a").await] {
             let error = outcome.unwrap_err();
-            assert!(error.kind == meant && error.text.ends_with(code), "{error:?}");
+            assert!(error.kind == expected_kind && error.text.ends_with(code), "{error:?}");
         }
     }
 }
 
 #[tokio::test]
 async fn invalid_credential_is_rejected_before_any_request() {
-    let (good, _) = server().await;
-    let spoilers: [fn(&mut Credential); 6] = [
-        |bad| (bad.s3_key_id, bad.s3_secret) = (None, None),
-        |bad| bad.s3_key_id = Some("a\nb".to_owned()),
-        |bad| bad.s3_region = Some("a/b".to_owned()),
-        |bad| bad.s3_endpoint.as_mut().unwrap().push_str("/bucket"),
-        |bad| bad.s3_endpoint.as_mut().unwrap().push_str("999"),
-        |bad| bad.s3_authority = Some("text".to_owned()),
+    let (valid, _) = server().await;
+    let corruptions: [fn(&mut Credential); 6] = [
+        |invalid| (invalid.s3_key_id, invalid.s3_secret) = (None, None),
+        |invalid| invalid.s3_key_id = Some("a\nb".to_owned()),
+        |invalid| invalid.s3_region = Some("a/b".to_owned()),
+        |invalid| invalid.s3_endpoint.as_mut().unwrap().push_str("/bucket"),
+        |invalid| invalid.s3_endpoint.as_mut().unwrap().push_str("999"),
+        |invalid| invalid.s3_authority = Some("text".to_owned()),
     ];
-    for (number, spoil) in spoilers.into_iter().enumerate() {
-        let mut bad = good.clone();
-        spoil(&mut bad);
-        assert!(at("s3://bucket", &bad).is_err(), "{number}");
+    for (number, corrupt) in corruptions.into_iter().enumerate() {
+        let mut invalid = valid.clone();
+        corrupt(&mut invalid);
+        assert!(connect_to("s3://bucket", &invalid).is_err(), "{number}");
     }
 }

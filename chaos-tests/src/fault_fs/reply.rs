@@ -147,16 +147,16 @@ impl FuseReply for ReplyStatfs {
         match outcome {
             Ok((space, is_full)) => {
                 let free = |blocks: u64| if is_full { 0 } else { blocks };
-                let small = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
+                let to_u32 = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
                 self.statfs(
                     space.blocks(),
                     free(space.blocks_free()),
                     free(space.blocks_available()),
                     space.files(),
                     space.files_free(),
-                    small(space.block_size()),
-                    small(space.name_max()),
-                    small(space.fragment_size()),
+                    to_u32(space.block_size()),
+                    to_u32(space.name_max()),
+                    to_u32(space.fragment_size()),
                 );
             }
             Err(errno) => self.error(errno),

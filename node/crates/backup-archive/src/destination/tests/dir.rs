@@ -9,9 +9,9 @@ use futures::poll;
 use tempfile::TempDir;
 
 use super::*;
-use crate::limits::{DIRECTORY_SILENT_MAX, PART_KEPT, PLACE_CALLS_AT_ONCE};
+use crate::limits::{DESTINATION_CALL_CONCURRENCY, DIRECTORY_STEP_TIMEOUT, PARTIAL_FILE_RETENTION};
 
-fn place() -> (TempDir, Dir) {
+fn temp_destination() -> (TempDir, Dir) {
     let dir = TempDir::new().unwrap();
     let place = Dir::new(dir.path().to_owned());
     (dir, place)
@@ -19,58 +19,63 @@ fn place() -> (TempDir, Dir) {
 
 #[tokio::test]
 async fn a_directory_conforms() {
-    assert_conforms(&place().1).await;
+    assert_conforms(&temp_destination().1).await;
 }
 
 #[tokio::test]
 async fn new_files_get_the_owner_and_mode_of_the_directory() {
     for (mode, file_mode) in [(0o700, 0o600), (0o770, 0o640)] {
-        let (dir, place) = place();
+        let (dir, destination) = temp_destination();
         // Only root can change the owner.
         let _ = chown(dir.path(), Some(1), Some(2));
         fs::set_permissions(dir.path(), Permissions::from_mode(mode)).unwrap();
-        label(&place).await;
-        place.create("a/b/c", Bytes::new()).await.unwrap();
-        let found = |name: &str| dir.path().join(name).metadata().unwrap();
+        write_label(&destination).await;
+        destination.create("a/b/c", Bytes::new()).await.unwrap();
+        let metadata_of = |name: &str| dir.path().join(name).metadata().unwrap();
         for (name, mode) in [(LABELS[0], file_mode), ("a", mode), ("a/b", mode), ("a/b/c", file_mode)] {
-            let (new, top) = (found(name), found(""));
-            assert_eq!((new.uid(), new.gid(), new.mode() & 0o777), (top.uid(), top.gid(), mode));
+            let (new, root) = (metadata_of(name), metadata_of(""));
+            assert_eq!(
+                (new.uid(), new.gid(), new.mode() & 0o777),
+                (root.uid(), root.gid(), mode)
+            );
         }
     }
 }
 
 #[tokio::test]
 async fn only_old_leftovers_are_swept() {
-    let (dir, place) = place();
+    let (dir, place) = temp_destination();
     for (name, age) in [
-        (".partOld", 2 * PART_KEPT),
-        (".partNew", PART_KEPT / 2),
-        ("old", 2 * PART_KEPT),
+        (".partOld", 2 * PARTIAL_FILE_RETENTION),
+        (".partNew", PARTIAL_FILE_RETENTION / 2),
+        ("old", 2 * PARTIAL_FILE_RETENTION),
     ] {
         let file = File::create(dir.path().join(name)).unwrap();
         file.set_modified(SystemTime::now() - age).unwrap();
     }
-    place.sweep("").await.unwrap();
-    let left = [".partOld", ".partNew", "old"].map(|name| dir.path().join(name).exists());
-    assert_eq!(left, [false, true, true]);
+    place.remove_partial_files("").await.unwrap();
+    let still_exists = [".partOld", ".partNew", "old"].map(|name| dir.path().join(name).exists());
+    assert_eq!(still_exists, [false, true, true]);
 }
 
 #[tokio::test(start_paused = true)]
 async fn hung_mount_blocks_a_bounded_number_of_threads_and_callers_time_out() {
-    let (dir, place) = place();
+    let (dir, place) = temp_destination();
     // Opening a pipe hangs until it has a writer.
     let pipe = dir.path().join("pipe");
     assert!(Command::new("mkfifo").arg(&pipe).status().unwrap().success());
-    let again = Dir::new(dir.path().to_owned());
-    let mut hanging = Box::pin(join_all((0..PLACE_CALLS_AT_ONCE).map(|_| place.read("pipe", None))));
-    let mut later = again.create(LABELS[0], Bytes::new());
-    assert!(poll!(&mut hanging).is_pending() && poll!(&mut later).is_pending());
-    tokio::time::advance(2 * DIRECTORY_SILENT_MAX).await;
+    let second_handle = Dir::new(dir.path().to_owned());
+    let mut hanging = Box::pin(join_all(
+        (0..DESTINATION_CALL_CONCURRENCY).map(|_| place.read("pipe", None)),
+    ));
+    let mut later_call = second_handle.create(LABELS[0], Bytes::new());
+    assert!(poll!(&mut hanging).is_pending() && poll!(&mut later_call).is_pending());
+    tokio::time::advance(2 * DIRECTORY_STEP_TIMEOUT).await;
     let outcomes: Vec<_> = hanging
         .await
         .into_iter()
         .map(|read| read.map(drop))
-        .chain([later.await])
+        .chain([later_call.await])
         .collect();
 
     let writer = File::options().read(true).write(true).open(&pipe).unwrap();
@@ -79,6 +84,6 @@ async fn hung_mount_blocks_a_bounded_number_of_threads_and_callers_time_out() {
         assert!(outcome.unwrap_err().text.ends_with("does not answer"));
     }
     // The later call never got a thread, so it did not create the file.
-    label(&place).await;
+    write_label(&place).await;
     drop(writer);
 }

@@ -89,21 +89,23 @@ impl RedundancyChecker {
             leader
                 .members
                 .iter()
-                .any(|(replica, _, votes)| *replica == id && votes.any())
+                .any(|(replica, _, votes)| *replica == id && votes.is_voter())
         };
         // A replica reports zeros right at its start.
         for status in statuses
             .iter()
             .filter(|status| status.term > 0 && votes(status.replica))
         {
-            let (replica, has) = (status.replica, status.last_index.max(status.applied_index));
-            if let Some(owed) = self
+            let (replica, last_index) = (status.replica, status.last_index.max(status.applied_index));
+            if let Some(required) = self
                 .required_entry
                 .insert(replica, None)
                 .flatten()
-                .filter(|owed| has < *owed)
+                .filter(|required| last_index < *required)
             {
-                return Err(format!("replica {replica} votes with {has} entries of {owed}"));
+                return Err(format!(
+                    "replica {replica} votes with {last_index} entries of {required}"
+                ));
             }
         }
         Ok(())
@@ -111,7 +113,7 @@ impl RedundancyChecker {
 
     fn check_voters(&mut self, leader: &ReplicaStatus, rows: &[Assignment]) -> Result<(), String> {
         let sides: [fn(Votes) -> bool; 2] = [|votes| votes.old, |votes| votes.new];
-        let mut survives = self.voters;
+        let mut distinct_nodes = self.voters;
         for has_vote in sides {
             let mut voters = leader.members.clone();
             voters.retain(|(.., votes)| has_vote(*votes));
@@ -124,15 +126,15 @@ impl RedundancyChecker {
                 return Err(format!("its intact voter {replica} is given up"));
             }
             let nodes: BTreeSet<_> = voters.iter().map(|(_, place, _)| place.node).collect();
-            survives = survives.min(nodes.len());
+            distinct_nodes = distinct_nodes.min(nodes.len());
         }
-        if survives + usize::from(self.recovering.contains(&leader.group)) < self.voters {
+        if distinct_nodes + usize::from(self.recovering.contains(&leader.group)) < self.voters {
             return Err(format!("its voters share a node: {:?}", leader.members));
         }
         // Until the directory agrees, a new leader may still have the previous membership.
         let live = rows.iter().filter(|row| !row.retired).map(|row| row.replica);
         let members = leader.members.iter().map(|(replica, ..)| *replica);
-        if survives == self.voters && live.eq(members) && placement::is_complete_group(rows, leader.group) {
+        if distinct_nodes == self.voters && live.eq(members) && placement::is_complete_group(rows, leader.group) {
             self.recovering.remove(&leader.group);
         }
         Ok(())
@@ -143,8 +145,8 @@ impl RedundancyChecker {
 pub(super) fn check_bodies(world: &World) -> Result<(), Violation> {
     for machine in &world.machines {
         for shelf in machine.running().iter().flat_map(|running| running.shelves.values()) {
-            let found = missing_body(shelf, world.journal(machine)).map_err(Violation::from_shelf)?;
-            if let Some((group, replica, index)) = found {
+            let missing = missing_body(shelf, world.journal(machine)).map_err(Violation::from_shelf)?;
+            if let Some((group, replica, index)) = missing {
                 let what = format!("replica {replica} lacks the body of entry {index}");
                 return Err(Violation::Weakened { group, what });
             }

@@ -30,16 +30,16 @@ const BATCHES_MAX: u64 = 800;
 /// When a replica on that disk runs again although it has less than it acknowledged.
 pub async fn lose_synced_data(world: &Arc<World>) -> Result<(), Violation> {
     world.network.heal();
-    nemesis::set_on_all(world, |faults| *faults = MemFaults::default());
+    nemesis::update_all_disk_faults(world, |faults| *faults = MemFaults::default());
     // A node with a wrong clock leaves a group without a leader for a while, and then no node would observe anything.
     world.machines.iter().for_each(|machine| machine.skew(0));
     nemesis::restart_all(world).await?;
     simulation::sleep(3 * ACK_SETTLE_TIME).await;
     let machine = world.pick(&world.machines);
     let others: Vec<_> = world.machines.iter().filter(|other| other.id != machine.id).collect();
-    let misses = *world.pick(&others);
+    let lagging_machine = *world.pick(&others);
     if world.random(2) == 0 {
-        cut_off(world, misses);
+        cut_off(world, lagging_machine);
     }
     simulation::sleep(ACK_SETTLE_TIME).await;
     let (shelf, disk) = world.pick(&machine.disks);
@@ -52,22 +52,22 @@ pub async fn lose_synced_data(world: &Arc<World>) -> Result<(), Violation> {
         return Ok(());
     }
     let batches = usize::try_from(1 + world.random(BATCHES_MAX)).unwrap_or(1);
-    let rest = nemesis::random_crash(world);
+    let other_disks_crash = nemesis::random_crash(world);
     world.crash_each(machine, |id| match id == *shelf {
         true => Crash::LoseSynced { batches },
-        false => rest,
+        false => other_disks_crash,
     });
     let now = read_disk(disk)?;
     world.start(machine).await?;
     for (replica, before) in before {
         let now = now.get(&replica).copied().unwrap_or(0);
-        if now < before && machine.runs(replica) {
-            return Err(Violation::NotNoticed { replica, before, now });
+        if now < before && machine.runs_replica(replica) {
+            return Err(Violation::LossUndetected { replica, before, now });
         }
     }
     world.network.heal();
-    if let Some(knows) = others.into_iter().find(|other| other.id != misses.id) {
-        cut_off(world, knows);
+    if let Some(up_to_date_machine) = others.into_iter().find(|other| other.id != lagging_machine.id) {
+        cut_off(world, up_to_date_machine);
     }
     Ok(())
 }
@@ -85,8 +85,8 @@ fn last_entries(machine: &Machine, shelf: ShelfId) -> BTreeMap<ReplicaId, u64> {
         return BTreeMap::new();
     };
     let on_shelf = |status: &replication::ReplicaStatus| {
-        let mut own = status.members.iter().filter(|(id, ..)| *id == status.replica);
-        own.any(|(_, place, _)| place.shelf == shelf)
+        let mut own_membership = status.members.iter().filter(|(id, ..)| *id == status.replica);
+        own_membership.any(|(_, place, _)| place.shelf == shelf)
     };
     let statuses = replicator.status().into_iter().filter(on_shelf);
     statuses.map(|status| (status.replica, status.last_index)).collect()
@@ -95,16 +95,16 @@ fn last_entries(machine: &Machine, shelf: ShelfId) -> BTreeMap<ReplicaId, u64> {
 /// The last entry of every active replica on the disk of a machine that is down.
 fn read_disk(disk: &MemDisk) -> Result<BTreeMap<ReplicaId, u64>, Violation> {
     let shelf = Shelf::simulated(disk.open()).map_err(Violation::from_shelf)?;
-    let mut found = BTreeMap::new();
+    let mut last_indexes = BTreeMap::new();
     for replica in shelf.replicas().map_err(Violation::from_shelf)? {
         if replica.state == ReplicaState::Active {
             let bounds = shelf.replica(replica.id).and_then(|store| store.bounds());
             let bounds = bounds.map_err(Violation::from_shelf)?;
             let purged = bounds.purged.map_or(0, |(index, _)| index.0);
             let last = bounds.last.map_or(0, |(index, _)| index.0);
-            found.insert(replica.id, last.max(purged));
+            last_indexes.insert(replica.id, last.max(purged));
         }
     }
     let _closed = shelf.close(CLOSE_TIMEOUT);
-    Ok(found)
+    Ok(last_indexes)
 }

@@ -7,7 +7,7 @@ use std::net::Ipv6Addr;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
-use crate::limits::PLACE_ADDRESS_BYTES_MAX;
+use crate::limits::DESTINATION_ADDRESS_BYTES_MAX;
 
 const ACCEPTED_FORMS: &str =
     "write a destination as /DIRECTORY, USER@HOST:DIRECTORY, ssh://USER@HOST:PORT/DIRECTORY or s3://BUCKET/PREFIX";
@@ -47,8 +47,8 @@ pub struct S3Address {
 #[error("{0}")]
 pub struct InvalidAddress(&'static str);
 
-fn require(holds: bool, rule: &'static str) -> Result<(), InvalidAddress> {
-    holds.then_some(()).ok_or(InvalidAddress(rule))
+fn require(condition: bool, rule: &'static str) -> Result<(), InvalidAddress> {
+    condition.then_some(()).ok_or(InvalidAddress(rule))
 }
 
 /// Whether a text has only letters, digits, dots, dashes and underscores, and begins with neither dot nor dash.
@@ -62,7 +62,7 @@ impl FromStr for Address {
 
     fn from_str(text: &str) -> Result<Self, InvalidAddress> {
         require(
-            text.len() <= PLACE_ADDRESS_BYTES_MAX,
+            text.len() <= DESTINATION_ADDRESS_BYTES_MAX,
             "the address of the destination is too long",
         )?;
         require(
@@ -97,8 +97,8 @@ fn split_login(text: &str) -> Option<(&str, &str)> {
 }
 
 impl SshAddress {
-    fn from_url(rest: &str) -> Result<Self, InvalidAddress> {
-        let (authority, path) = rest.split_at(rest.find('/').ok_or(InvalidAddress(ACCEPTED_FORMS))?);
+    fn from_url(after_scheme: &str) -> Result<Self, InvalidAddress> {
+        let (authority, path) = after_scheme.split_at(after_scheme.find('/').ok_or(InvalidAddress(ACCEPTED_FORMS))?);
         let dir = if path.starts_with("/~/") { &path[1..] } else { path };
         let Some((login, port)) = split_login(authority) else {
             return Self::new(authority, None, dir);
@@ -156,8 +156,8 @@ impl SshAddress {
 }
 
 impl S3Address {
-    fn from_url(rest: &str) -> Result<Self, InvalidAddress> {
-        let (bucket, prefix) = rest.split_once('/').unwrap_or((rest, ""));
+    fn from_url(after_scheme: &str) -> Result<Self, InvalidAddress> {
+        let (bucket, prefix) = after_scheme.split_once('/').unwrap_or((after_scheme, ""));
         let prefix = prefix.trim_matches('/');
         require(
             is_safe_name(bucket) && (prefix.is_empty() || prefix.split('/').all(is_safe_name)),
@@ -201,7 +201,7 @@ mod tests {
 
     #[test]
     fn address_round_trips_through_text() {
-        for (typed, shown) in [
+        for (input, canonical) in [
             ("/mnt//my backup/", "/mnt/my backup"),
             ("ann@Vault.example:mail", "ssh://ann@vault.example/~/mail"),
             ("ann@vault:~/mail/", "ssh://ann@vault/~/mail"),
@@ -211,8 +211,11 @@ mod tests {
             ("s3://bucket/", "s3://bucket"),
             ("s3://bucket/site/mail/", "s3://bucket/site/mail"),
         ] {
-            let address: Address = typed.parse().unwrap();
-            assert_eq!((address.to_string().as_str(), shown.parse()), (shown, Ok(address)));
+            let address: Address = input.parse().unwrap();
+            assert_eq!(
+                (address.to_string().as_str(), canonical.parse()),
+                (canonical, Ok(address))
+            );
         }
     }
 

@@ -10,14 +10,14 @@ const HEADER: &str =
 pub(super) fn messages() -> Vec<Message> {
     let parts = [
         plain(),
-        ends(),
+        message_endings(),
         dots(),
         lengths(),
         headers(),
         charsets(),
         hops(),
         large(),
-        unfit_for_smtp(),
+        invalid_for_smtp(),
     ];
     parts.into_iter().flatten().collect()
 }
@@ -71,7 +71,7 @@ fn plain() -> Vec<Message> {
     ]
 }
 
-fn ends() -> Vec<Message> {
+fn message_endings() -> Vec<Message> {
     let bare = HEADER.trim_end_matches("\r\n");
     vec![
         Message::new("nothing at all", ""),
@@ -311,7 +311,7 @@ fn large() -> Vec<Message> {
 }
 
 /// Messages that SMTP must reject or repair.
-fn unfit_for_smtp() -> Vec<Message> {
+fn invalid_for_smtp() -> Vec<Message> {
     let unix = String::from_utf8(with_body("lines as unix has them", "one\r\ntwo\r\n").bytes).expect("a text");
     let mac = unix.replace("as unix", "as a mac of 1984").replace("\r\n", "\r");
     vec![

@@ -22,7 +22,7 @@ pub use self::address::{Address, InvalidAddress, S3Address, SshAddress};
 pub use self::credential::Credential;
 pub use self::dir::Dir;
 pub use self::ssh::serve;
-use crate::limits::{LISTED_MAX, PLACE_ERROR_BYTES_MAX, PLACE_NAME_BYTES_MAX};
+use crate::limits::{DESTINATION_ERROR_BYTES_MAX, DESTINATION_FILE_NAME_BYTES_MAX, FOLDER_FILES_MAX};
 
 /// The file names of the two copies of an archive's label. They are the first files written to a destination.
 pub(crate) const LABELS: [&str; 2] = ["holdfast-archive", "holdfast-archive.copy"];
@@ -32,7 +32,7 @@ pub(crate) const LABELS: [&str; 2] = ["holdfast-archive", "holdfast-archive.copy
 ///
 /// # Errors
 /// If the credential is incomplete or invalid.
-pub fn connect(address: &Address, credential: &Credential) -> Result<Arc<dyn Place>, PlaceError> {
+pub fn connect(address: &Address, credential: &Credential) -> Result<Arc<dyn Destination>, DestinationError> {
     Ok(match address {
         Address::Dir(dir) => Arc::new(Dir::new(dir.clone())),
         Address::Ssh(address) => Arc::new(ssh::Ssh::new(address, credential)?),
@@ -42,38 +42,38 @@ pub fn connect(address: &Address, credential: &Credential) -> Result<Arc<dyn Pla
 
 /// Storage for the files of an archive. Every call has a timeout, and may be cancelled.
 #[async_trait]
-pub trait Place: Send + Sync + 'static {
+pub trait Destination: Send + Sync + 'static {
     /// Creates a file atomically, and returns when it is durable. Never overwrites a file.
     ///
     /// # Errors
     /// [`DestinationErrorKind::Exists`] if the name already exists.
-    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), PlaceError>;
+    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), DestinationError>;
 
     /// Reads a file, or a non-empty range that begins within it. The range is clipped at the end of the file.
     ///
     /// # Errors
     /// [`DestinationErrorKind::NotFound`] if there is no such file.
-    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, PlaceError>;
+    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, DestinationError>;
 
     /// Lists the direct children of a folder, in any order. `""` is the root of the destination. Any other missing folder counts
     /// as empty.
     ///
     /// # Errors
     /// When the destination cannot be read.
-    async fn list(&self, folder: &str) -> Result<Listing, PlaceError>;
+    async fn list(&self, folder: &str) -> Result<Listing, DestinationError>;
 
     /// Deletes a file.
     ///
     /// # Errors
     /// [`DestinationErrorKind::Denied`] with an append-only credential; possibly [`DestinationErrorKind::NotFound`].
-    async fn delete(&self, name: &str) -> Result<(), PlaceError>;
+    async fn delete(&self, name: &str) -> Result<(), DestinationError>;
 
     /// Removes old partial files that interrupted writes left in a folder. Listings do not show such files, and most destinations
     /// have none.
     ///
     /// # Errors
     /// Possibly [`DestinationErrorKind::Denied`] with an append-only credential.
-    async fn sweep(&self, _folder: &str) -> Result<(), PlaceError> {
+    async fn remove_partial_files(&self, _folder: &str) -> Result<(), DestinationError> {
         Ok(())
     }
 }
@@ -90,13 +90,15 @@ enum Operation {
 
 impl Operation {
     /// Rejects an invalid name. Every destination calls this first, so no name can refer to a path outside the destination.
-    fn validate_name(self, name: &str) -> Result<(), PlaceError> {
+    fn validate_name(self, name: &str) -> Result<(), DestinationError> {
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b".-".contains(&byte);
         let is_part = |part: &str| !part.is_empty() && !part.starts_with('.') && part.bytes().all(is_plain);
-        let is_top = name.is_empty() && matches!(self, Self::List | Self::Sweep);
-        match is_top || name.len() <= PLACE_NAME_BYTES_MAX && name.split('/').all(is_part) {
+        let is_root = name.is_empty() && matches!(self, Self::List | Self::Sweep);
+        match is_root || name.len() <= DESTINATION_FILE_NAME_BYTES_MAX && name.split('/').all(is_part) {
             true => Ok(()),
-            false => Err(PlaceErrorKind::Other.with_cause(format!("{self}: invalid archive file name: {name:?}"))),
+            false => {
+                Err(DestinationErrorKind::Other.with_cause(format!("{self}: invalid archive file name: {name:?}")))
+            }
         }
     }
 }
@@ -135,7 +137,9 @@ impl Listing {
     /// Adds a file, or a folder if `file` is `None`. Skips hidden names.
     fn add(&mut self, name: String, file: Option<FileMetadata>) -> Result<(), &'static str> {
         match file {
-            _ if self.files.len() + self.folders.len() >= LISTED_MAX => return Err("the folder has too many files"),
+            _ if self.files.len() + self.folders.len() >= FOLDER_FILES_MAX => {
+                return Err("the folder has too many files");
+            }
             _ if name.starts_with('.') => {}
             Some(file) => self.files.push((name, file)),
             None => self.folders.push(name),
@@ -147,16 +151,16 @@ impl Listing {
 /// The error of an operation on a backup destination.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text}")]
-pub struct PlaceError {
+pub struct DestinationError {
     /// The machine-readable kind.
-    pub kind: PlaceErrorKind,
+    pub kind: DestinationErrorKind,
     /// The message: the operation and the cause.
     pub text: String,
 }
 
 /// The kind of a [`DestinationError`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PlaceErrorKind {
+pub enum DestinationErrorKind {
     /// There is no such file.
     NotFound,
     /// The file already exists.
@@ -169,19 +173,19 @@ pub enum PlaceErrorKind {
     Other,
 }
 
-impl PlaceErrorKind {
+impl DestinationErrorKind {
     /// Creates an error of this kind. The text may come from another machine, so it is escaped into one line that is safe for
     /// terminals and logs.
-    fn with_cause(self, cause: impl AsRef<str>) -> PlaceError {
+    fn with_cause(self, cause: impl AsRef<str>) -> DestinationError {
         let lines = cause.as_ref().lines().map(str::trim).filter(|line| !line.is_empty());
         let mut text = String::new();
         for letter in lines.collect::<Vec<_>>().join("; ").chars() {
             match letter == ' ' || letter.is_ascii_graphic() || letter.is_alphanumeric() {
-                _ if text.len() >= PLACE_ERROR_BYTES_MAX => break,
+                _ if text.len() >= DESTINATION_ERROR_BYTES_MAX => break,
                 true => text.push(letter),
                 false => text.extend(letter.escape_unicode()),
             }
         }
-        PlaceError { kind: self, text }
+        DestinationError { kind: self, text }
     }
 }

@@ -19,27 +19,29 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::{Instant, timeout};
 
 use super::wire::{self, Frame, Op, Request, invalid};
-use crate::limits::{LINE_SILENT_MAX, PLACE_CALLS_AT_ONCE, SSH_AGAIN_AFTER, SSH_ENDS_WITHIN, SSH_OPEN_WITHIN};
-use crate::place::idle_timer::IdleTimer;
+use crate::destination::idle_timer::IdleTimer;
+use crate::limits::{
+    DESTINATION_CALL_CONCURRENCY, SSH_EXIT_TIMEOUT, SSH_OPEN_TIMEOUT, SSH_RETRY_DELAY, TRANSFER_IDLE_TIMEOUT,
+};
 
 type Incoming = Box<dyn AsyncRead + Send + Unpin>;
 type Outgoing = Box<dyn AsyncWrite + Send + Unpin>;
 
 /// The streams to a server.
-pub(in crate::place) struct Link {
-    pub(in crate::place) from: Incoming,
-    pub(in crate::place) to: Outgoing,
+pub(in crate::destination) struct Link {
+    pub(in crate::destination) from: Incoming,
+    pub(in crate::destination) to: Outgoing,
     /// A temporary directory with the files that are needed only during login.
-    pub(in crate::place) login: Option<TempDir>,
+    pub(in crate::destination) login: Option<TempDir>,
     /// Resolves to the error output of the transport process when it exits. Dropping it kills the process.
-    pub(in crate::place) stderr_tail: BoxFuture<'static, String>,
+    pub(in crate::destination) stderr_tail: BoxFuture<'static, String>,
 }
 
 /// A handle to the connection. Cheap to clone.
 #[derive(Clone)]
 pub(super) struct SshConnection {
     calls: mpsc::Sender<Call>,
-    end: Arc<OnceLock<Disconnect>>,
+    disconnect: Arc<OnceLock<Disconnect>>,
 }
 
 struct Call {
@@ -57,30 +59,30 @@ impl SshConnection {
     /// Accepts calls immediately, and sends them once the server has opened `dir`.
     pub(super) fn start(link: io::Result<Link>, dir: String) -> Self {
         // Callers wait while the channel is full.
-        let (calls, mut queue) = mpsc::channel(PLACE_CALLS_AT_ONCE);
+        let (calls, mut queue) = mpsc::channel(DESTINATION_CALL_CONCURRENCY);
         let end = Arc::new(OnceLock::new());
-        let ended = end.clone();
+        let task_disconnect = end.clone();
         tokio::spawn(async move {
             let task = Task::new();
             let (cause, was_open) = match link {
                 Ok(link) => task.run(link, dir, &mut queue).await,
                 Err(error) => (error.to_string(), false),
             };
-            let pause = if was_open { Default::default() } else { SSH_AGAIN_AFTER };
-            let again = Instant::now() + pause;
-            ended.get_or_init(|| Disconnect {
+            let pause = if was_open { Default::default() } else { SSH_RETRY_DELAY };
+            let retry_time = Instant::now() + pause;
+            task_disconnect.get_or_init(|| Disconnect {
                 cause,
-                reconnect_at: again,
+                reconnect_at: retry_time,
             });
             // This wakes the callers, so the cause must be set first.
             drop((queue, task));
         });
-        Self { calls, end }
+        Self { calls, disconnect: end }
     }
 
     /// Whether the connection has ended and the reconnect delay has passed.
     pub(super) fn should_reconnect(&self) -> bool {
-        match self.end.get() {
+        match self.disconnect.get() {
             Some(end) => end.reconnect_at <= Instant::now(),
             // The task's runtime may have shut down without recording a disconnect.
             None => self.calls.is_closed(),
@@ -92,12 +94,17 @@ impl SshConnection {
         let (reply, replied) = oneshot::channel();
         // If the task has ended, the call is dropped and `replied` fails.
         let _ = self.calls.send(Call { request, reply }).await;
-        let cause = || self.end.get().map_or(ENDED, |end| end.cause.as_str()).to_owned();
+        let cause = || {
+            self.disconnect
+                .get()
+                .map_or(CONNECTION_ENDED_MESSAGE, |end| end.cause.as_str())
+                .to_owned()
+        };
         replied.await.map_err(|_| cause())
     }
 }
 
-const ENDED: &str = "the connection has ended";
+const CONNECTION_ENDED_MESSAGE: &str = "the connection has ended";
 
 type InFlight = HashMap<u32, (oneshot::Sender<Frame>, OwnedSemaphorePermit)>;
 
@@ -109,10 +116,10 @@ struct Task {
 
 impl Task {
     fn new() -> Self {
-        let (waiting, pulse) = (Mutex::default(), IdleTimer::new());
+        let (requests, timer) = (Mutex::default(), IdleTimer::new());
         Self {
-            in_flight: waiting,
-            idle_timer: pulse,
+            in_flight: requests,
+            idle_timer: timer,
         }
     }
 
@@ -123,28 +130,28 @@ impl Task {
     /// Returns why the connection has ended, and whether it was ever open.
     async fn run(&self, link: Link, dir: String, queue: &mut mpsc::Receiver<Call>) -> (String, bool) {
         let (stderr_tail, mut was_open) = (link.stderr_tail.shared(), false);
-        let (from, mut to, login) = (link.from, link.to, link.login);
+        let (reader, mut writer, login) = (link.from, link.to, link.login);
         let session = async {
-            let mut from = BufReader::new(from);
-            let opened = timeout(SSH_OPEN_WITHIN, self.open(&mut from, &mut to, dir)).await;
+            let mut reader = BufReader::new(reader);
+            let opened = timeout(SSH_OPEN_TIMEOUT, self.open(&mut reader, &mut writer, dir)).await;
             drop(login);
             opened.unwrap_or_else(|_| Err(invalid("the server does not answer")))?;
             was_open = true;
             tokio::select! {
-                ended = self.send(to, queue) => ended,
-                ended = self.receive(from) => ended,
+                result = self.send(writer, queue) => result,
+                result = self.receive(reader) => result,
                 () = self.wait_for_stall() => Err(invalid("the server has stopped answering")),
             }
         };
-        let ended = tokio::select! {
-            ended = session => ended,
+        let result = tokio::select! {
+            result = session => result,
             // `ssh` would block if its error output were not read.
-            ended = stderr_tail.clone().then(|_| pending()) => ended,
+            result = stderr_tail.clone().then(|_| pending()) => result,
         };
-        let stderr_text = timeout(SSH_ENDS_WITHIN, stderr_tail).await.unwrap_or_default();
-        let protocol_error = ended.err().filter(|error| error.kind() == io::ErrorKind::InvalidData);
+        let stderr_text = timeout(SSH_EXIT_TIMEOUT, stderr_tail).await.unwrap_or_default();
+        let protocol_error = result.err().filter(|error| error.kind() == io::ErrorKind::InvalidData);
         let cause = match (protocol_error, stderr_text.trim()) {
-            (None, "") => ENDED.to_owned(),
+            (None, "") => CONNECTION_ENDED_MESSAGE.to_owned(),
             (None, stderr_text) => stderr_text.to_owned(),
             (Some(error), "") => error.to_string(),
             (Some(error), stderr_text) => format!("{error}\n{stderr_text}"),
@@ -152,19 +159,19 @@ impl Task {
         (cause, was_open)
     }
 
-    async fn open(&self, from: &mut BufReader<Incoming>, to: &mut Outgoing, name: String) -> io::Result<()> {
-        wire::expect_greeting(from).await?;
-        wire::greet(to).await?;
+    async fn open(&self, reader: &mut BufReader<Incoming>, writer: &mut Outgoing, name: String) -> io::Result<()> {
+        wire::expect_greeting(reader).await?;
+        wire::greet(writer).await?;
         let (op, range) = (Op::Open, None);
         let request = Frame::new(0, &Request { op, name, range }, Bytes::new());
-        request.write(to, &self.idle_timer).await?;
-        let reply = Frame::read(from, &self.idle_timer).await?;
+        request.write(writer, &self.idle_timer).await?;
+        let reply = Frame::read(reader, &self.idle_timer).await?;
         let reply = reply.ok_or(io::ErrorKind::UnexpectedEof)?;
         reply.outcome().map(drop).map_err(|error| invalid(error.text))
     }
 
-    async fn send(&self, mut to: Outgoing, queue: &mut mpsc::Receiver<Call>) -> io::Result<()> {
-        let (permits, mut number) = (Arc::new(Semaphore::new(PLACE_CALLS_AT_ONCE)), 0_u32);
+    async fn send(&self, mut writer: Outgoing, queue: &mut mpsc::Receiver<Call>) -> io::Result<()> {
+        let (permits, mut number) = (Arc::new(Semaphore::new(DESTINATION_CALL_CONCURRENCY)), 0_u32);
         // A call stays queued until a permit is free. If the call were dequeued and dropped here, its caller would wake before
         // the cause is known.
         while let Ok(permit) = permits.clone().acquire_owned().await
@@ -177,13 +184,13 @@ impl Task {
             request.number = number;
             self.in_flight().insert(number, (reply, permit));
             self.idle_timer.record_progress();
-            request.write(&mut to, &self.idle_timer).await?;
+            request.write(&mut writer, &self.idle_timer).await?;
         }
         Ok(())
     }
 
-    async fn receive(&self, mut from: BufReader<Incoming>) -> io::Result<()> {
-        while let Some(reply) = Frame::read(&mut from, &self.idle_timer).await? {
+    async fn receive(&self, mut reader: BufReader<Incoming>) -> io::Result<()> {
+        while let Some(reply) = Frame::read(&mut reader, &self.idle_timer).await? {
             let call = self.in_flight().remove(&reply.number);
             let (caller, _permit) = call.ok_or_else(|| invalid("the server replied to an unknown request"))?;
             // The caller may have cancelled the call.
@@ -195,7 +202,7 @@ impl Task {
     /// Returns when requests are in flight and the idle timeout expires.
     async fn wait_for_stall(&self) {
         loop {
-            self.idle_timer.wait_idle(LINE_SILENT_MAX).await;
+            self.idle_timer.wait_idle(TRANSFER_IDLE_TIMEOUT).await;
             if !self.in_flight().is_empty() {
                 return;
             }

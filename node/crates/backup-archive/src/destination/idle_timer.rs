@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep_until, timeout};
 
-use crate::limits::PLACE_CALL_WITHIN;
+use crate::limits::DESTINATION_CALL_TIMEOUT;
 
 /// The time of the last progress. Clones share it.
 #[derive(Clone, Debug)]
@@ -22,20 +22,24 @@ impl IdleTimer {
     }
 
     /// Returns after `idle_timeout` has passed without progress.
-    pub(super) async fn wait_idle(&self, silence: Duration) {
-        let mut end = Instant::now() + silence;
-        while Instant::now() < end {
-            sleep_until(end).await;
-            end = *self.0.lock().unwrap_or_else(PoisonError::into_inner) + silence;
+    pub(super) async fn wait_idle(&self, idle_timeout: Duration) {
+        let mut deadline = Instant::now() + idle_timeout;
+        while Instant::now() < deadline {
+            sleep_until(deadline).await;
+            deadline = *self.0.lock().unwrap_or_else(PoisonError::into_inner) + idle_timeout;
         }
     }
 
     /// Runs `future`. Returns `None` after `idle_timeout` without progress, or after [`DESTINATION_CALL_TIMEOUT`] in total.
-    pub(super) async fn run_with_timeout<T>(&self, silence: Duration, work: impl Future<Output = T>) -> Option<T> {
+    pub(super) async fn run_with_timeout<T>(
+        &self,
+        idle_timeout: Duration,
+        future: impl Future<Output = T>,
+    ) -> Option<T> {
         tokio::select! {
             biased;
-            done = timeout(PLACE_CALL_WITHIN, work) => done.ok(),
-            () = self.wait_idle(silence) => None,
+            result = timeout(DESTINATION_CALL_TIMEOUT, future) => result.ok(),
+            () = self.wait_idle(idle_timeout) => None,
         }
     }
 }

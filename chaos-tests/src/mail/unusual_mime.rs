@@ -86,8 +86,8 @@ fn deep_and_wide() -> Vec<Message> {
         multipart("parts ten deep", "mixed", "b0", nested(10)),
         multipart("parts a hundred deep", "mixed", "b0", nested(100)),
         multipart("parts two thousand deep", "mixed", "b0", nested(2_000)),
-        entity("messages ten deep", "", "").with(&messages_in_messages(10)),
-        entity("messages a thousand deep", "", "").with(&messages_in_messages(1_000)),
+        entity("messages ten deep", "", "").with_leading_fields(&messages_in_messages(10)),
+        entity("messages a thousand deep", "", "").with_leading_fields(&messages_in_messages(1_000)),
         multipart("three thousand parts", "mixed", "b", many(3_000)),
         multipart("ten thousand empty parts", "mixed", "b", "--b\r\n".repeat(10_000)),
     ]
@@ -95,7 +95,7 @@ fn deep_and_wide() -> Vec<Message> {
 
 impl Message {
     /// Prepends `fields`.
-    fn with(mut self, fields: &str) -> Self {
+    fn with_leading_fields(mut self, fields: &str) -> Self {
         self.bytes.splice(0..0, fields.bytes());
         self
     }

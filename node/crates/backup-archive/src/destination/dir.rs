@@ -21,9 +21,10 @@ use bytes::Bytes;
 use tokio::sync::Semaphore;
 
 use super::idle_timer::IdleTimer;
-use super::{FileMetadata, LABELS, Listing, Operation, Place, PlaceError, PlaceErrorKind};
+use super::{Destination, DestinationError, DestinationErrorKind, FileMetadata, LABELS, Listing, Operation};
 use crate::limits::{
-    ARCHIVE_FILE_BYTES_MAX, DIRECTORY_SILENT_MAX, DIRECTORY_STEP_BYTES, PART_KEPT, PLACE_CALLS_AT_ONCE,
+    ARCHIVE_FILE_BYTES_MAX, DESTINATION_CALL_CONCURRENCY, DIRECTORY_STEP_BYTES, DIRECTORY_STEP_TIMEOUT,
+    PARTIAL_FILE_RETENTION,
 };
 
 /// The name prefix of a file while it is being written.
@@ -39,7 +40,7 @@ pub struct Dir(Arc<Root>);
 #[derive(Debug)]
 struct Root {
     path: PathBuf,
-    threads: Arc<Semaphore>,
+    thread_permits: Arc<Semaphore>,
     /// Signals progress when a thread becomes free.
     thread_progress: IdleTimer,
     /// Folders whose directory entries are synced.
@@ -55,7 +56,7 @@ impl Dir {
         let root = roots.get(&path).and_then(Weak::upgrade).unwrap_or_else(|| {
             Arc::new(Root {
                 path: path.clone(),
-                threads: Arc::new(Semaphore::new(PLACE_CALLS_AT_ONCE)),
+                thread_permits: Arc::new(Semaphore::new(DESTINATION_CALL_CONCURRENCY)),
                 thread_progress: IdleTimer::new(),
                 synced_folders: Mutex::default(),
             })
@@ -66,38 +67,38 @@ impl Dir {
 
     async fn run<T: Send + 'static>(
         &self,
-        (verb, name): (Operation, &str),
-        work: impl FnOnce(&Root, &Path, &IdleTimer) -> io::Result<T> + Send + 'static,
-    ) -> Result<T, PlaceError> {
-        verb.validate_name(name)?;
+        (operation, name): (Operation, &str),
+        task: impl FnOnce(&Root, &Path, &IdleTimer) -> io::Result<T> + Send + 'static,
+    ) -> Result<T, DestinationError> {
+        operation.validate_name(name)?;
         let (root, path, idle_timer) = (self.0.clone(), self.0.path.join(name), IdleTimer::new());
-        let done = async {
-            let permit = root.threads.clone().acquire_owned();
+        let result = async {
+            let permit = root.thread_permits.clone().acquire_owned();
             let permit = root
                 .thread_progress
-                .run_with_timeout(DIRECTORY_SILENT_MAX, permit)
+                .run_with_timeout(DIRECTORY_STEP_TIMEOUT, permit)
                 .await?;
             let (path, steps) = (path.clone(), idle_timer.clone());
             let thread = tokio::task::spawn_blocking(move || {
-                let done = work(&root, &path, &steps);
+                let result = task(&root, &path, &steps);
                 root.thread_progress.record_progress();
                 drop(permit);
-                done
+                result
             });
-            let done = idle_timer.run_with_timeout(DIRECTORY_SILENT_MAX, thread).await?;
-            Some(done.unwrap_or_else(|error| Err(error.into())))
+            let result = idle_timer.run_with_timeout(DIRECTORY_STEP_TIMEOUT, thread).await?;
+            Some(result.unwrap_or_else(|error| Err(error.into())))
         };
-        let done = done.await;
-        let done = done.unwrap_or_else(|| Err(io::Error::other("the file system does not answer")));
-        done.map_err(|error| {
+        let result = result.await;
+        let result = result.unwrap_or_else(|| Err(io::Error::other("the file system does not answer")));
+        result.map_err(|error| {
             let kind = match error.kind() {
-                ErrorKind::NotFound => PlaceErrorKind::NotFound,
-                ErrorKind::AlreadyExists => PlaceErrorKind::Exists,
-                ErrorKind::StorageFull | ErrorKind::QuotaExceeded => PlaceErrorKind::Full,
-                ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => PlaceErrorKind::Denied,
-                _ => PlaceErrorKind::Other,
+                ErrorKind::NotFound => DestinationErrorKind::NotFound,
+                ErrorKind::AlreadyExists => DestinationErrorKind::Exists,
+                ErrorKind::StorageFull | ErrorKind::QuotaExceeded => DestinationErrorKind::Full,
+                ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => DestinationErrorKind::Denied,
+                _ => DestinationErrorKind::Other,
             };
-            kind.with_cause(format!("{verb} {}: {error}", path.display()))
+            kind.with_cause(format!("{operation} {}: {error}", path.display()))
         })
     }
 }
@@ -108,16 +109,16 @@ impl Root {
     }
 
     /// Creates a folder and its parents. Always syncs them, since another writer may have created a folder and not synced it yet.
-    fn make_folder(&self, folder: &Path, like: &Metadata) -> io::Result<()> {
+    fn make_folder(&self, folder: &Path, template: &Metadata) -> io::Result<()> {
         let is_synced = self.synced_folders().contains(folder);
         if folder == self.path || is_synced && folder.exists() {
             return Ok(());
         }
         let parent_folder = folder.parent().unwrap_or(&self.path);
-        self.make_folder(parent_folder, like)?;
+        self.make_folder(parent_folder, template)?;
         match DirBuilder::new().mode(0o700).create(folder) {
             // The node's systemd unit forbids setting the setgid bit, so `copy_owner_and_mode` sets the group instead.
-            Ok(()) => copy_owner_and_mode(&File::open(folder)?, like, 0o1777),
+            Ok(()) => copy_owner_and_mode(&File::open(folder)?, template, 0o1777),
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
             Err(error) => return Err(error),
         }
@@ -150,41 +151,47 @@ impl Root {
 
 /// Gives a new file the owner and group of `template`, and the mode of `template` masked by `mode_mask`. Only root may change the
 /// owner, and some file systems have no owners. In those cases the writer remains the owner.
-fn copy_owner_and_mode(file: &File, like: &Metadata, bits: u32) {
-    let _ = fchown(file, Some(like.uid()), Some(like.gid())).or_else(|_| fchown(file, None, Some(like.gid())));
-    let _ = file.set_permissions(Permissions::from_mode(like.mode() & bits));
+fn copy_owner_and_mode(file: &File, template: &Metadata, mode_mask: u32) {
+    let _ =
+        fchown(file, Some(template.uid()), Some(template.gid())).or_else(|_| fchown(file, None, Some(template.gid())));
+    let _ = file.set_permissions(Permissions::from_mode(template.mode() & mode_mask));
 }
 
 #[async_trait]
-impl Place for Dir {
-    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), PlaceError> {
+impl Destination for Dir {
+    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), DestinationError> {
         let is_label = LABELS.contains(&name);
         self.run((Operation::Write, name), move |root, path, idle_timer| {
             let mut labels = LABELS.iter().map(|label| root.path.join(label).try_exists());
-            if !is_label && labels.find(|found| !matches!(found, Ok(false))).transpose()?.is_none() {
+            if !is_label
+                && labels
+                    .find(|exists| !matches!(exists, Ok(false)))
+                    .transpose()?
+                    .is_none()
+            {
                 return Err(io::Error::other("the archive is not there: is its disk mounted?"));
             }
-            let (folder, like) = (path.parent().unwrap_or(&root.path), fs::metadata(&root.path)?);
-            root.make_folder(folder, &like)?;
+            let (folder, template) = (path.parent().unwrap_or(&root.path), fs::metadata(&root.path)?);
+            root.make_folder(folder, &template)?;
             let mut file = tempfile::Builder::new()
                 .prefix(PARTIAL_FILE_PREFIX)
                 .tempfile_in(folder)?;
-            copy_owner_and_mode(file.as_file(), &like, 0o644);
-            for step in bytes.chunks(DIRECTORY_STEP_BYTES) {
+            copy_owner_and_mode(file.as_file(), &template, 0o644);
+            for chunk in bytes.chunks(DIRECTORY_STEP_BYTES) {
                 // Write to the inner file, because an error from the `NamedTempFile` would repeat the path.
-                file.as_file_mut().write_all(step)?;
+                file.as_file_mut().write_all(chunk)?;
                 idle_timer.record_progress();
             }
             file.as_file().sync_all()?;
-            let named = file.persist_noclobber(path).map(drop).map_err(|failed| failed.error);
+            let persisted = file.persist_noclobber(path).map(drop).map_err(|failed| failed.error);
             // Sync even if the file already existed: callers rely on its durability, and its writer may not have synced yet.
             File::open(folder)?.sync_all()?;
-            named
+            persisted
         })
         .await
     }
 
-    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, PlaceError> {
+    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, DestinationError> {
         self.run((Operation::Read, name), move |_, path, idle_timer| {
             let mut file = File::open(path)?;
             let Range { start, end } = range.unwrap_or(0..u64::MAX);
@@ -192,8 +199,12 @@ impl Place for Dir {
             let len = len.min(ARCHIVE_FILE_BYTES_MAX as u64);
             let mut bytes = Vec::with_capacity(usize::try_from(len).unwrap_or(0));
             file.seek(SeekFrom::Start(start))?;
-            let mut rest = file.take(len);
-            while (&mut rest).take(DIRECTORY_STEP_BYTES as u64).read_to_end(&mut bytes)? > 0 {
+            let mut limited = file.take(len);
+            while (&mut limited)
+                .take(DIRECTORY_STEP_BYTES as u64)
+                .read_to_end(&mut bytes)?
+                > 0
+            {
                 idle_timer.record_progress();
             }
             Ok(bytes.into())
@@ -201,17 +212,17 @@ impl Place for Dir {
         .await
     }
 
-    async fn list(&self, folder: &str) -> Result<Listing, PlaceError> {
+    async fn list(&self, folder: &str) -> Result<Listing, DestinationError> {
         self.run((Operation::List, folder), |root, path, idle_timer| {
             let mut listing = Listing::default();
             root.walk(path, idle_timer, |entry, name| {
-                let found = entry.metadata()?;
-                let written = found.modified()?.duration_since(UNIX_EPOCH).unwrap_or_default();
+                let metadata = entry.metadata()?;
+                let modified = metadata.modified()?.duration_since(UNIX_EPOCH).unwrap_or_default();
                 let file = FileMetadata {
-                    bytes: found.len(),
-                    written_ms: u64::try_from(written.as_millis()).unwrap_or(u64::MAX),
+                    bytes: metadata.len(),
+                    written_ms: u64::try_from(modified.as_millis()).unwrap_or(u64::MAX),
                 };
-                let added = listing.add(name, (!found.is_dir()).then_some(file));
+                let added = listing.add(name, (!metadata.is_dir()).then_some(file));
                 added.map_err(io::Error::other)
             })?;
             Ok(listing)
@@ -219,16 +230,20 @@ impl Place for Dir {
         .await
     }
 
-    async fn delete(&self, name: &str) -> Result<(), PlaceError> {
+    async fn delete(&self, name: &str) -> Result<(), DestinationError> {
         self.run((Operation::Delete, name), |_, path, _| fs::remove_file(path))
             .await
     }
 
-    async fn sweep(&self, folder: &str) -> Result<(), PlaceError> {
+    async fn remove_partial_files(&self, folder: &str) -> Result<(), DestinationError> {
         self.run((Operation::Sweep, folder), |root, path, idle_timer| {
             root.walk(path, idle_timer, |entry, name| {
                 if name.starts_with(PARTIAL_FILE_PREFIX)
-                    && entry.metadata()?.modified()?.elapsed().is_ok_and(|age| age > PART_KEPT)
+                    && entry
+                        .metadata()?
+                        .modified()?
+                        .elapsed()
+                        .is_ok_and(|age| age > PARTIAL_FILE_RETENTION)
                 {
                     fs::remove_file(entry.path())?;
                 }

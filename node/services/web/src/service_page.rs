@@ -22,12 +22,12 @@ use tokio::time::Instant;
 
 use super::authority::Authority;
 use super::history::{self, HistoryItem};
-use super::limits::{ANNOUNCEMENT_ON_TOP_FOR, GROUPS_ANSWER_WITHIN, GROUPS_ASKED_AT_ONCE, HISTORY_EVENTS_MAX};
+use super::limits::{ANNOUNCEMENT_PIN_PERIOD, GROUP_QUERY_CONCURRENCY, GROUP_QUERY_TIMEOUT, HISTORY_EVENTS_MAX};
 use super::settings::Server;
-use super::{ErrorPage, Site, Time, rendered};
+use super::{ErrorPage, Site, Time, render};
 
 /// Measurements that are too expensive to repeat for each visitor.
-pub(super) struct Measured {
+pub(super) struct Measurements {
     time_ms: u64,
     report: Report,
     mailboxes: Mailboxes,
@@ -56,7 +56,7 @@ struct Item<'a> {
 struct Page<'a> {
     name: &'a Domain,
     node: &'a str,
-    measured: &'a Measured,
+    measured: &'a Measurements,
     measured_at: Time,
     absent_filters: BTreeSet<&'static str>,
     on_top: Option<Item<'a>>,
@@ -67,7 +67,8 @@ struct Page<'a> {
 }
 
 pub(super) async fn page(State(site): State<Arc<Site>>) -> Result<Html<String>, ErrorPage> {
-    let (measured, announcements) = tokio::join!(site.measured.get(measure(site.clone())), announcements(&site));
+    let (measured, announcements) =
+        tokio::join!(site.measurement_cache.get(measure(site.clone())), announcements(&site));
     let failed = || ErrorPage::new(StatusCode::INTERNAL_SERVER_ERROR, "The services could not be measured.");
     let measured = measured.ok_or_else(failed)?;
     let item = |(time_ms, text, is_announcement)| Item {
@@ -78,23 +79,23 @@ pub(super) async fn page(State(site): State<Arc<Site>>) -> Result<Html<String>, 
     let announced = announcements
         .iter()
         .flatten()
-        .map(|one| (one.time_ms, one.text.as_str(), true));
+        .map(|entry| (entry.time_ms, entry.text.as_str(), true));
     let history_items = measured
         .history
         .iter()
         .flatten()
-        .map(|one| (one.time_ms, one.text.as_str(), false));
+        .map(|entry| (entry.time_ms, entry.text.as_str(), false));
     let mut items = Vec::from_iter(announced.clone().chain(history_items).rev());
     items.sort_by_key(|(time_ms, ..)| Reverse(*time_ms));
-    let is_new = |time_ms| u128::from(now_ms().saturating_sub(time_ms)) < ANNOUNCEMENT_ON_TOP_FOR.as_millis();
-    Ok(Html(rendered(&Page {
+    let is_new = |time_ms| u128::from(now_ms().saturating_sub(time_ms)) < ANNOUNCEMENT_PIN_PERIOD.as_millis();
+    Ok(Html(render(&Page {
         name: site.name(),
-        node: &site.local.name,
+        node: &site.node.name,
         measured: &measured,
         measured_at: site.time(measured.time_ms),
         absent_filters: filter_warnings(
             &[
-                site.context.screening.filters().rows(&site.local.name),
+                site.context.screening.filters().rows(&site.node.name),
                 measured.filters.clone(),
             ]
             .concat(),
@@ -112,43 +113,45 @@ pub(super) async fn page(State(site): State<Arc<Site>>) -> Result<Html<String>, 
 }
 
 async fn announcements(site: &Site) -> Result<Vec<Announcement>, Unavailable> {
-    if !site.local.machines.has_reached(Level::ONE_NAME) {
+    if !site.node.machines.has_reached(Level::SERVICE_ADDRESSES) {
         return Ok(Vec::new());
     }
     site.context.directory.announcements(Read::Local).await
 }
 
-async fn measure(site: Arc<Site>) -> Measured {
-    let (time_ms, cluster) = (now_ms(), site.local.cluster());
+async fn measure(site: Arc<Site>) -> Measurements {
+    let (time_ms, cluster) = (now_ms(), site.node.cluster());
     let (report, mailboxes, filters, events) = tokio::join!(
         site.selftest.run(&cluster),
         mailboxes(&site),
         filters(&site, &cluster),
         events(&site)
     );
-    let name_of = |node| site.local.names.node(node);
-    Measured {
+    let name_of = |node| site.node.names.node(node);
+    Measurements {
         time_ms,
         report,
         mailboxes,
         filters,
-        history: events.map(|events| history::of(events, cluster.nodes.len(), name_of)),
+        history: events.map(|events| history::summarize(events, cluster.nodes.len(), name_of)),
     }
 }
 
 /// Asks each mail group for its latest log position, as a session does when it opens a mailbox.
 async fn mailboxes(site: &Site) -> Mailboxes {
     let groups = site.mail_groups();
-    let (all, end) = (groups.len(), Instant::now() + GROUPS_ANSWER_WITHIN);
-    let ask = |group| {
-        site.local
+    let (group_count, deadline) = (groups.len(), Instant::now() + GROUP_QUERY_TIMEOUT);
+    let read_index = |group| {
+        site.node
             .replicator
-            .read_index(group, end.saturating_duration_since(Instant::now()))
+            .read_index(group, deadline.saturating_duration_since(Instant::now()))
     };
-    let answers = stream::iter(groups).map(ask).buffer_unordered(GROUPS_ASKED_AT_ONCE);
+    let answers = stream::iter(groups)
+        .map(read_index)
+        .buffer_unordered(GROUP_QUERY_CONCURRENCY);
     match answers.collect::<Vec<_>>().await.iter().flatten().count() {
         0 => Mailboxes::None,
-        open if open == all => Mailboxes::All,
+        available if available == group_count => Mailboxes::All,
         _ => Mailboxes::Some,
     }
 }
@@ -159,7 +162,7 @@ async fn filters(site: &Site, cluster: &ClusterConfig) -> Vec<FilterRow> {
         return Vec::new();
     }
     let mut rows = site.reports.status(cluster).await.filters;
-    rows.retain(|row| row.node != site.local.name);
+    rows.retain(|row| row.node != site.node.name);
     rows
 }
 
@@ -181,12 +184,12 @@ async fn events(site: &Site) -> Result<Vec<Event>, Unavailable> {
     let directory = &site.context.directory;
     let newest = directory.events(None, 1, Read::Local).await?.rows.pop();
     let mut after = newest.map_or(0, |entry| entry.number.saturating_sub(HISTORY_EVENTS_MAX.into()));
-    let mut events = site.local.journal.pending();
+    let mut events = site.node.journal.pending();
     loop {
         let page = directory.events(Some(after), HISTORY_EVENTS_MAX, Read::Local).await?;
         after = page.rows.last().map_or(after, |entry| entry.number);
         events.extend(page.rows.into_iter().map(|entry| entry.event));
-        if !page.more {
+        if !page.has_more {
             return Ok(events);
         }
     }
@@ -195,7 +198,7 @@ async fn events(site: &Site) -> Result<Vec<Event>, Unavailable> {
 impl Site {
     /// Returns the groups that hold accounts.
     pub(super) fn mail_groups(&self) -> Vec<GroupId> {
-        let view = self.local.directory_view.borrow();
+        let view = self.node.directory_view.borrow();
         view.open_groups().filter(|group| *group != GroupId::SYSTEM).collect()
     }
 }

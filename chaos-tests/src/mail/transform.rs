@@ -33,8 +33,8 @@ impl Refusal {
 #[must_use]
 pub fn smtp_refusal(message: &[u8]) -> Option<Refusal> {
     let message = as_smtp_carries(message);
-    let fault = message.contains(&0).then_some(Refusal::Nul);
-    fault.or_else(|| (received_fields(&message) > RECEIVED_FIELDS_MAX).then_some(Refusal::Loop))
+    let nul_refusal = message.contains(&0).then_some(Refusal::Nul);
+    nul_refusal.or_else(|| (received_fields(&message) > RECEIVED_FIELDS_MAX).then_some(Refusal::Loop))
 }
 
 /// Received fields in the header of `message`.
@@ -79,15 +79,16 @@ pub fn as_smtp_carries(message: &[u8]) -> Vec<u8> {
     let lines: Vec<&[u8]> = message.split_inclusive(|byte| *byte == b'\n').collect();
     let is_field = |number: usize| lines.get(number).is_some_and(|line| is_field(line, number == 0));
     let is_end = |number: usize| lines.get(number).is_some_and(|line| *line == b"\r\n");
-    let is_broken_off = |number: usize| {
+    let is_stray_header_line = |number: usize| {
         let is_followed = is_field(number + 1) || is_end(number + 1);
         number > 0 && lines[number].len() <= LINE_BYTES_MAX && is_followed
     };
-    let header = (0..lines.len()).take_while(|number| is_field(*number) || !is_end(*number) && is_broken_off(*number));
-    let body = header.count();
-    let lacks_end = lines.get(body).is_some_and(|line| *line != b"\r\n");
+    let header =
+        (0..lines.len()).take_while(|number| is_field(*number) || !is_end(*number) && is_stray_header_line(*number));
+    let body_start = header.count();
+    let lacks_end = lines.get(body_start).is_some_and(|line| *line != b"\r\n");
     let end: &[u8] = if lacks_end { b"\r\n" } else { b"" };
-    [&lines[..body].concat(), end, &lines[body..].concat()].concat()
+    [&lines[..body_start].concat(), end, &lines[body_start..].concat()].concat()
 }
 
 /// Returns an unauthenticated client's message as delivery stores it: a leading mbox line becomes a field, and Return-Path is
@@ -97,13 +98,15 @@ pub fn as_delivered(message: &[u8]) -> Vec<u8> {
     let message = as_smtp_carries(message);
     let (mut out, mut is_in_header, mut is_removed) = (Vec::new(), true, false);
     for (number, line) in message.split_inclusive(|byte| *byte == b'\n').enumerate() {
-        if number == 0 && is_mbox_line(line) && !has_name(line) {
+        if number == 0 && is_mbox_line(line) && !starts_with_field_name(line) {
             out.extend_from_slice(b"X-Mailbox-Line: ");
         }
         is_in_header &= line != b"\r\n";
         if !matches!(line[0], b' ' | b'\t') {
             let name = line.split(|byte| *byte == b':').next().unwrap_or_default();
-            is_removed = is_in_header && has_name(line) && name.trim_ascii_end().eq_ignore_ascii_case(b"Return-Path");
+            is_removed = is_in_header
+                && starts_with_field_name(line)
+                && name.trim_ascii_end().eq_ignore_ascii_case(b"Return-Path");
         }
         if !is_removed {
             out.extend_from_slice(line);
@@ -132,8 +135,8 @@ fn normalize_line_endings(message: &[u8]) -> Vec<u8> {
 /// Whether a line is a header field, a continuation line, or (if it is the first) an mbox separator line.
 fn is_field(line: &[u8], is_first: bool) -> bool {
     match is_first {
-        true => is_mbox_line(line) || has_name(line.strip_prefix(b"\xef\xbb\xbf").unwrap_or(line)),
-        false => matches!(line.first(), Some(b' ' | b'\t')) || has_name(line),
+        true => is_mbox_line(line) || starts_with_field_name(line.strip_prefix(b"\xef\xbb\xbf").unwrap_or(line)),
+        false => matches!(line.first(), Some(b' ' | b'\t')) || starts_with_field_name(line),
     }
 }
 
@@ -142,7 +145,7 @@ fn is_mbox_line(line: &[u8]) -> bool {
 }
 
 /// Whether a line begins with the name of a field and a colon.
-fn has_name(line: &[u8]) -> bool {
+fn starts_with_field_name(line: &[u8]) -> bool {
     let name = line.split(|byte| *byte == b':').next().unwrap_or_default();
     let has_colon = name.len() < line.len() && name.len() <= LINE_BYTES_MAX;
     let blanks = name
