@@ -150,7 +150,7 @@ fn shown_records_pass_the_check_and_plain_records_get_a_note() {
     assert!(
         records::sections(&plain)[0]
             .to_string()
-            .contains("\n; Plain records know nothing of health.\n")
+            .contains("\n; Plain records do not follow the health of the nodes.\n")
     );
 }
 

@@ -131,7 +131,7 @@ fn config_check_omits_replica_counts_once_the_cluster_changed() {
     for check_output in [node_output, run_ok(&site, &["config", "check"])] {
         assert!(check_output.contains("node n2 was removed"), "{check_output}");
         assert!(
-            !check_output.contains(" each") && !check_output.contains("survived"),
+            !check_output.contains(" each") && !check_output.contains("survive"),
             "{check_output}"
         );
     }

@@ -608,7 +608,7 @@ fn all_problems_are_reported_in_file_order() {
     let shown = parse(&text).unwrap_err().to_string();
     assert_eq!(shown.lines().count(), 4);
     assert!(
-        shown.starts_with("3 things are wrong in the cluster file:\n"),
+        shown.starts_with("3 problems in the cluster file:\n"),
         "{shown}"
     );
     assert!(
