@@ -607,10 +607,7 @@ fn all_problems_are_reported_in_file_order() {
     assert_eq!(lines, [Some(2), Some(9), Some(30)]);
     let shown = parse(&text).unwrap_err().to_string();
     assert_eq!(shown.lines().count(), 4);
-    assert!(
-        shown.starts_with("3 problems in the cluster file:\n"),
-        "{shown}"
-    );
+    assert!(shown.starts_with("3 problems in the cluster file:\n"), "{shown}");
     assert!(
         shown
             .lines()

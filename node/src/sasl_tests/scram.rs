@@ -103,7 +103,7 @@ async fn account_disabled_mid_exchange_is_rejected() {
 
 #[tokio::test]
 async fn rfc_9266_2_and_rfc_5802_6_channel_binding_must_match_the_session() {
-    let (node, tls) = (node_with_scram(1).await, TestTls::new());
+    let (node, tls) = (node_with_scram(1).await, TestTls::self_signed());
     let mut session = SaslClient::open_untrusted(Protocol::Imap, &node.services, &tls).await;
     assert_eq!(session.offered_mechanisms().await, "", "i32: nothing in clear");
     assert!(session.scram("user1", PASSWORD).await.contains("over TLS only"));
@@ -161,9 +161,9 @@ async fn i20_no_binding_is_offered_under_tls_1_2_behind_a_balancer_or_outside_im
     let tls_1_2 = TestTls::with_client_versions(&[&rustls::version::TLS12]);
     for (protocol, services, tls) in [
         (Protocol::Imap, &node.services, tls_1_2),
-        (Protocol::Imap, &proxied_node.services, TestTls::new()),
-        (Protocol::Smtp, &node.services, TestTls::new()),
-        (Protocol::Pop3, &node.services, TestTls::new()),
+        (Protocol::Imap, &proxied_node.services, TestTls::self_signed()),
+        (Protocol::Smtp, &node.services, TestTls::self_signed()),
+        (Protocol::Pop3, &node.services, TestTls::self_signed()),
     ] {
         let (mut talk, ..) = SaslClient::open_untrusted(protocol, services, &tls)
             .await

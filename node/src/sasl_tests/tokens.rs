@@ -48,7 +48,7 @@ fn oauthbearer(header: &str, token: &str) -> String {
 
 #[tokio::test]
 async fn rfc_7628_4_1_a_valid_token_logs_in_where_a_password_would() {
-    let (signer, tls) = (Signer::new("one"), TestTls::new());
+    let (signer, tls) = (Signer::new("one"), TestTls::self_signed());
     let (node, _file) = node_trusting(&signer).await;
     let token = token(&signer, "user1@demo.test");
     for protocol in PROTOCOLS {

@@ -43,7 +43,7 @@ pub struct TestTls {
 
 impl TestTls {
     /// Generates a self-signed certificate, for clients with the default TLS versions of rustls.
-    pub fn new() -> Self {
+    pub fn self_signed() -> Self {
         Self::with_client_versions(rustls::DEFAULT_VERSIONS)
     }
 

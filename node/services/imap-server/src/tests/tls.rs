@@ -20,7 +20,7 @@ async fn handshake(client: Client, tls: &TestTls) -> Client {
 #[tokio::test]
 async fn i20_auth_is_offered_only_where_it_can_succeed() {
     let node = node_with_accounts(1).await;
-    let tls = TestTls::new();
+    let tls = TestTls::self_signed();
     let mut client = connect(&node.services, &tls);
     client
         .run(
@@ -52,7 +52,7 @@ async fn i20_auth_is_offered_only_where_it_can_succeed() {
 #[tokio::test]
 async fn cleartext_commands_pipelined_after_starttls_are_dropped() {
     let node = node_with_accounts(1).await;
-    let tls = TestTls::new();
+    let tls = TestTls::self_signed();
     let mut client = connect(&node.services, &tls);
     client
         .run(
@@ -68,7 +68,7 @@ async fn cleartext_commands_pipelined_after_starttls_are_dropped() {
 #[tokio::test]
 async fn a_handshake_that_fails_ends_the_session() {
     let node = node_with_accounts(1).await;
-    let tls = TestTls::new();
+    let tls = TestTls::self_signed();
     let mut client = connect(&node.services, &tls);
     client.run("S# 1\nC: a STARTTLS\nS: a OK begin TLS\nC: b NOOP").await;
     let mut answers = Vec::new();

@@ -318,7 +318,7 @@ async fn wrong_password_is_refused_and_three_close_the_connection() {
 #[tokio::test]
 async fn i32_cleartext_password_from_a_remote_client_is_refused() {
     let node = node_with(&[b"a: b\r\n\r\n"]).await;
-    let tls = TestTls::new();
+    let tls = TestTls::self_signed();
     let (mut client, connection) = pair(REMOTE, Some(&tls));
     tokio::spawn(serve(connection, context(&node.services)));
     let script = "S: +OK …

@@ -140,7 +140,7 @@ async fn session_awaiting_final_dot(
 #[tokio::test]
 async fn clean_close_after_reading_the_reply_counts_as_seen() {
     let node = node_with_accounts(1).await;
-    let tls = TestTls::new();
+    let tls = TestTls::self_signed();
     for (tls, end) in [(None, "."), (Some(&tls), "."), (None, ".\r\nQUIT"), (None, ".")] {
         let (mut client, socket, session) = session_awaiting_final_dot(&node.services, tls).await;
         let reply = client.ask(&format!("{MESSAGE}\r\n{end}")).await;

@@ -81,7 +81,7 @@ async fn submission_requires_the_correct_password() {
 #[tokio::test]
 async fn i20_auth_is_offered_only_where_it_can_succeed() {
     let node = node_with_accounts(1).await;
-    let tls = TestTls::new();
+    let tls = TestTls::self_signed();
     // Server-to-server SMTP has no login, with or without TLS.
     let mut client = connect_from(&node.services, Profile::Smtp, LOCAL, Some(&tls));
     let script = "S: 220 …
@@ -138,7 +138,7 @@ async fn i31_a_sender_is_one_of_the_accounts_addresses() {
 async fn i32_cleartext_password_from_a_remote_client_is_refused() {
     let node = node_with_accounts(1).await;
     let valid_credentials = plain("", "user1@demo.test", PASSWORD);
-    let tls = TestTls::new();
+    let tls = TestTls::self_signed();
     for tls in [None, Some(&tls)] {
         let mut client = connect_from(&node.services, Profile::Submission, Peer::Ip(REMOTE_IP.into()), tls);
         client.run("S: 220 …\nC: EHLO pc.example\nS# 7").await;

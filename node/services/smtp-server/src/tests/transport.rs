@@ -8,7 +8,7 @@ use super::*;
 #[tokio::test]
 async fn starttls_resets_the_session_and_discards_cleartext_input() {
     let node = node_with_accounts(1).await;
-    let tls = TestTls::new();
+    let tls = TestTls::self_signed();
     let mut client = connect_from(&node.services, Profile::Smtp, Peer::Ip(REMOTE_IP.into()), Some(&tls));
     // A plaintext command that is pipelined after STARTTLS is never answered.
     let script = "S: 220 …
