@@ -105,6 +105,7 @@ install:
 		install -D -m 644 $$page $(DESTDIR)$(DOCDIR)/$$page && \
 		sed -i 's|/usr/local/share/holdfast|$(DATADIR)/holdfast|g' $(DESTDIR)$(DOCDIR)/$$page || exit 1; \
 	done
+	install -m 644 docs/*.png $(DESTDIR)$(DOCDIR)/docs
 	install -d $(addprefix $(DESTDIR),$(MANDIR)/man1 $(MANDIR)/man8 $(BASHDIR) $(ZSHDIR) $(FISHDIR))
 	$(BUILT)/holdfast --quiet man --out $(DESTDIR)$(MANDIR)/man1
 	$(BUILT)/holdfast-node --man >$(DESTDIR)$(MANDIR)/man8/holdfast-node.8
