@@ -29,7 +29,7 @@ DEB ?= holdfast.deb
 help:
 	@echo "make demo         build, and run a three-node cluster on this machine with accounts ready to use"
 	@echo "make test         build everything and run the test suite"
-	@echo "make test-long    run the long scenarios that make test skips"
+	@echo "make test-long    run it with the long scenarios that make test skips"
 	@echo "make build        build the two programs as the demo and the tests use them"
 	@echo "make release      build them as make install, tarball and deb ship them"
 	@echo "make bench        measure every goal and its floor, beside Dovecot: 45 minutes; ARGS=mixed is one part, ARGS=--help lists them"
