@@ -344,7 +344,7 @@ async fn ssh_node_key_is_append_only_and_killed_connection_reconnects() {
         ("writer", "known", 1, "this key may only add files"),
         ("admin", "wrong", 1, "Host key verification failed"),
         ("admin", "recovery", 1, "is not known"),
-        ("admin.pub", "known", 1, "no private key"),
+        ("admin.pub", "known", 1, "not an OpenSSH private key"),
         ("saved", "known", 0, "backups of groups: 3,"),
     ] {
         let output = fixture.run_at(

@@ -134,6 +134,7 @@ fn pages() -> Vec<(String, String)> {
             if path.is_dir() { &mut pending_dirs } else { &mut pages }.push(path);
         }
     }
+    pages.retain(|path| path.extension().is_some_and(|extension| extension == "md"));
     let read = |path: PathBuf| (path.display().to_string(), fs::read_to_string(path).unwrap());
     pages.into_iter().map(read).collect()
 }

@@ -32,6 +32,7 @@ mod post_login;
 mod proof;
 mod scram;
 mod scram_offer;
+mod scram_watch;
 mod success_cache;
 mod throttle;
 
@@ -49,4 +50,5 @@ pub use issuer_watch::IssuerWatch;
 pub use login_recorder::LoginRecorder;
 pub use password::InvalidPassword;
 pub use scram::{Salt, ScramProof};
-pub use scram_offer::{ScramWatch, without_scram};
+pub use scram_offer::without_scram;
+pub use scram_watch::ScramWatch;

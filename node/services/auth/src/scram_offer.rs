@@ -3,18 +3,13 @@
 //! From [`Level::APP_PASSWORDS`] on, every release creates such keys with each password. So a node reads all accounts once, and
 //! then tracks only those that lacked keys. A connection reads one flag.
 
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, OnceLock};
 
-use async_trait::async_trait;
 use cluster_directory::{AccountState, AccountSummary, Directory, Read, Unavailable};
 use mail_model::{AccountId, Level};
-use node_base::worker::Worker;
-use tokio::time::sleep;
 
-use super::limits::{SCRAM_CHECK_INTERVAL, SCRAM_STARTUP_CHECK_INTERVAL};
 use super::scram::{Salt, lacks_keys};
-use crate::Authenticator;
 
 /// Tracks whether this node may offer SCRAM.
 #[derive(Default)]
@@ -109,25 +104,4 @@ pub async fn without_scram(
         }
     }
     Ok((found, next))
-}
-
-/// The worker that keeps the node's [`ScramOffer`] up to date.
-pub struct ScramWatch(pub Arc<Authenticator>, pub Directory);
-
-#[async_trait]
-impl Worker for ScramWatch {
-    const NAME: &'static str = "scram";
-
-    async fn work(&self) {
-        let (offer, directory, mut lacking) = (&self.0.scram, &self.1, None);
-        while offer.refresh(directory, &mut lacking).await != Ok(true) {
-            sleep(SCRAM_STARTUP_CHECK_INTERVAL).await;
-        }
-        loop {
-            sleep(SCRAM_CHECK_INTERVAL).await;
-            if let Err(error) = offer.refresh(directory, &mut lacking).await {
-                tracing::debug!(%error, "failed to check whether SCRAM can be offered, will retry");
-            }
-        }
-    }
 }

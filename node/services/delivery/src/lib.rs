@@ -6,21 +6,21 @@
 //! | when | step | file |
 //! |---|---|---|
 //! | an authenticated client sends | check that the account may send as the sender address | `sender` |
-//! | a recipient is named | resolve it to local accounts and remote addresses | `resolve` |
+//! | a recipient is named | resolve it to local accounts and remote addresses | `transaction::resolve` |
 //! | | check whether it may be remote | `relay_policy`, `srs` |
 //! | | check the quotas | `quota` |
-//! | the message arrives | complete a message that the site is responsible for | `submission` |
-//! | | remove the old Return-Path, and stream the bytes to the accounts' groups | `message` |
+//! | the message arrives | complete a message that the site is responsible for | `transaction::submission` |
+//! | | remove the old Return-Path, and stream the bytes to the accounts' groups | `transaction::message` |
 //! | it is complete | check that the submitting account may use the From field | `sender` |
-//! | | screen mail from unauthenticated clients: who is refused, and who gets it in Junk | `screen` |
-//! | | sign outgoing mail with DKIM | `outgoing` |
-//! | | add trace headers for each account | `trace` |
-//! | | choose the sender, group and rate limit of outgoing mail | `outgoing` |
+//! | | screen mail from unauthenticated clients: who is refused, and who gets it in Junk | `transaction::screen` |
+//! | | sign outgoing mail with DKIM | `transaction::outgoing` |
+//! | | add trace headers for each account | `transaction::trace` |
+//! | | choose the sender, group and rate limit of outgoing mail | `transaction::outgoing` |
 //! | | store it in the mailboxes, or queue it | `place` |
 //! | at each end | determine the outcome for each addressee | `outcome` |
-//! | | send a success DSN, if the sender requested one | `success` |
-//! | | reply to the sender | `answer` |
-//! | | write a line to the delivery log | `record` |
+//! | | send a success DSN, if the sender requested one | `transaction::success` |
+//! | | reply to the sender | `transaction::answer` |
+//! | | write a line to the delivery log | `transaction::record` |
 //!
 //! `queue` retries queued deliveries to local accounts. `notifier` delivers every delivery status notification (DSN).
 //! `undeliverable` expires and releases forwarded mail that has failed.
@@ -33,39 +33,28 @@
 //!
 //! Must not know: the protocol that a message came by, and its reply texts.
 
-mod answer;
 mod closer;
 mod context;
 pub mod limits;
 pub mod log;
-mod message;
 mod notifier;
 mod outcome;
-mod outgoing;
 mod place;
 mod queue;
 mod quota;
-mod record;
 mod relay_policy;
-mod resolve;
-mod screen;
 mod sender;
 mod srs;
-mod submission;
-mod success;
-mod trace;
 mod transaction;
 pub mod undeliverable;
 
 pub use self::closer::CloseWorker;
 pub use self::context::DeliveryContext;
 
-pub use answer::Answer;
 pub use mailstore::front::OpenDeliveries;
-pub use message::Message;
 pub use notifier::{DsnRecipients, Notifier, NotifyError};
 pub use outcome::Refusal;
 pub use queue::{QueueWorker, queue_row};
 pub use relay_policy::{RelayPolicy, Relayer, is_site};
 pub use sender::{check_sender, is_send_as_host};
-pub use transaction::{Origin, Transaction};
+pub use transaction::{Answer, Message, Origin, Transaction};

@@ -9,7 +9,7 @@ use mailstore::{DeliveryKey, StoreError};
 use super::{QueueWorker, Settled, Undeliverable};
 use crate::NotifyError;
 use crate::notifier::DsnRecipients;
-use crate::success::SUCCESS;
+use crate::transaction::success::SUCCESS;
 
 /// Returns the enhanced status code (RFC 3463) and the reason text.
 pub(super) fn status(reason: Undeliverable) -> (StatusCode, &'static str) {

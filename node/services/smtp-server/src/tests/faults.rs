@@ -148,9 +148,14 @@ async fn a_group_that_hangs_makes_the_reply_451_in_time() {
         "RCPT does not wait for the group"
     );
     client.run("C: DATA\nS: 354 …\nC: x").await;
-    // From here on, the test waits only for timers.
+    let (start, proposals) = (tokio::time::Instant::now(), node.groups.counts(group).proposals);
+    client.run("C: .").await;
+    // Screening reads the directory on another thread, and a paused clock would make that read time out.
+    while node.groups.counts(group).proposals == proposals {
+        assert!(start.elapsed() < FINAL_REPLY_TIME_MAX, "the delivery is never proposed");
+        tokio::time::sleep(Duration::from_millis(1)).await;
+    }
     tokio::time::pause();
-    let start = tokio::time::Instant::now();
-    client.run("C: .\nS: 451 4.3.0 not stored for now, try later").await;
+    client.run("S: 451 4.3.0 not stored for now, try later").await;
     assert!(start.elapsed() <= FINAL_REPLY_TIME_MAX);
 }

@@ -10,9 +10,9 @@ use mailstore::StoreError;
 use mailstore::front::{BodyWriter, Footprint};
 use screening::{ContentWriter, ForgedResultsFilter};
 
-use super::Refusal;
-use super::limits::FIELDS_READ_BYTES;
 use super::submission::Submission;
+use crate::Refusal;
+use crate::limits::FIELDS_READ_BYTES;
 
 const MESSAGE_ID: &str = "Message-ID";
 const FIELDS: &[&str] = &[MESSAGE_ID, "Delivered-To"];

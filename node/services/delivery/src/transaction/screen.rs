@@ -12,10 +12,10 @@ use mail_model::GroupId;
 use net::peer::Peer;
 use screening::{ContentWriter, Disposition, Envelope, Finding, Recipient, Verdict, verdicts};
 
+use super::AcceptedRecipient;
 use super::record::MessageInfo;
 use super::resolve::Destination;
-use super::transaction::AcceptedRecipient;
-use super::{Refusal, Transaction};
+use crate::{Refusal, Transaction};
 
 impl Transaction {
     /// Starts the screening checks and returns the writer for the content, or `None` if the message is not screened.

@@ -4,7 +4,7 @@
 //! | remote recipients | reverse path | rate limit |
 //! |---|---|---|
 //! | the client has named some | the client's | the client's, charged once for each that it named |
-//! | all come from aliases and forwarding | a user's own; any other is [rewritten](super::srs) | that of the forwarding address, or of its domain if there are several: charged once for the message |
+//! | all come from aliases and forwarding | a user's own; any other is [rewritten](crate::srs) | that of the forwarding address, or of its domain if there are several: charged once for the message |
 //!
 //! So incoming mail never uses up a user's own sending limit, and a flood to one address holds only that address's mail.
 
@@ -23,12 +23,12 @@ use replication::PIECE_BYTES;
 use screening::JUNK_FIELD;
 use tokio::time::timeout;
 
-use super::limits::QUOTA_CHECK_TIMEOUT;
-use super::quota::QuotaCheck;
+use super::AcceptedRecipient;
 use super::resolve::{Destination, RemoteReason};
 use super::screen::is_junk;
-use super::transaction::AcceptedRecipient;
-use super::{Refusal, Relayer, Transaction};
+use crate::limits::QUOTA_CHECK_TIMEOUT;
+use crate::quota::QuotaCheck;
+use crate::{Refusal, Relayer, Transaction};
 
 impl Transaction {
     /// The remote addressees, once for each recipient that resolves to them.

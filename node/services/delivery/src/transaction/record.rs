@@ -9,10 +9,10 @@ use net::peer::Peer;
 use node_base::clock::now_ms;
 use screening::Verdict;
 
-use super::Transaction;
-use super::outcome::{Outcome, StoredIn};
 use super::resolve::Destination;
+use crate::Transaction;
 use crate::log::{DeliveryRecord, LoggedOutcome};
+use crate::outcome::{Outcome, StoredIn};
 
 /// The enhanced code of a recipient whose quota is used up (RFC 3463).
 const MAILBOX_FULL: &str = "4.2.2";

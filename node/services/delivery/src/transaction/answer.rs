@@ -10,9 +10,9 @@ use mail_model::AccountId;
 use mailstore::DeliveryId;
 use mailstore::front::Accepted;
 
-use super::outcome::{Outcome, StoredIn};
 use super::resolve::Destination;
-use super::{Refusal, Transaction};
+use crate::outcome::{Outcome, StoredIn};
+use crate::{Refusal, Transaction};
 
 /// The reply for one recipient, or for a whole message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

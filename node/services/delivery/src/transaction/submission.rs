@@ -7,7 +7,7 @@
 use mail_message::{Author, DefaultFields, HeaderTooLarge, MessageRewriter};
 use mail_model::ReversePath;
 
-use super::{Refusal, Transaction};
+use crate::{Refusal, Transaction};
 
 /// A submitted message that is being received.
 pub(super) struct Submission {

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - A recipient counts as remote only after a fresh read of the directory (DESIGN D16).
-//! - Only the recipient's domain decides whether it is remote. A local part is never read as a route, unless [`srs`](super::srs)
+//! - Only the recipient's domain decides whether it is remote. A local part is never read as a route, unless [`srs`](crate::srs)
 //!   created it.
 //! - An unauthenticated client reaches only the remote addresses that an administrator has configured and, with a bounce, the
 //!   sender of forwarded mail.
@@ -14,11 +14,11 @@ use cluster_directory::{Forward, Forwarder, Read, ResolveError, Route};
 use mail_model::{Address, ForwardPath, Host, Mailbox, ReversePath};
 use node_base::clock::now_ms;
 
-use super::{Refusal, Transaction, is_site, srs};
+use crate::{Refusal, Transaction, is_site, srs};
 
 /// Where a recipient's mail goes. Every step matches on the variant, so the compiler shows what a new variant needs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Destination {
+pub(crate) enum Destination {
     /// An account of this cluster.
     Account(cluster_directory::Recipient),
     /// An address at another site.
@@ -27,7 +27,7 @@ pub(super) enum Destination {
 
 /// Why a message goes to a remote address.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum RemoteReason {
+pub(crate) enum RemoteReason {
     /// The client named the address as a recipient.
     Named,
     /// This local address forwards to the remote address, through these accounts.

@@ -1,5 +1,15 @@
 //! A mail transaction: the steps for one message, from an accepted sender to the last reply.
 
+mod answer;
+mod message;
+mod outgoing;
+mod record;
+mod resolve;
+mod screen;
+mod submission;
+pub(crate) mod success;
+mod trace;
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -13,16 +23,17 @@ use node_base::clock::now_ms;
 use screening::{Disposition, Pending, Verdict};
 use tokio::time::{Instant, timeout_at};
 
-use super::limits::{ACCOUNTS_MAX, STORE_TIMEOUT};
-use super::outcome::{Failure, Outcome};
-use super::place::place;
-use super::quota::{QuotaCheck, check_quotas};
-use super::record::{MessageInfo, sender_text};
-use super::resolve::{Destination, has_remote_members};
-use super::sender::check_authors;
-use super::submission::Submission;
-use super::{Answer, Message, OpenDeliveries, Refusal, Relayer};
-use crate::{DeliveryContext, log as delivery_log};
+pub use self::answer::Answer;
+pub use self::message::Message;
+use self::record::{MessageInfo, sender_text};
+use self::resolve::{Destination, has_remote_members};
+use self::submission::Submission;
+use crate::limits::{ACCOUNTS_MAX, STORE_TIMEOUT};
+use crate::outcome::{Failure, Outcome};
+use crate::place::place;
+use crate::quota::{QuotaCheck, check_quotas};
+use crate::sender::check_authors;
+use crate::{DeliveryContext, OpenDeliveries, Refusal, Relayer, log as delivery_log};
 
 /// How a message comes in.
 pub struct Origin {
@@ -49,53 +60,53 @@ pub struct Origin {
 
 impl Origin {
     /// Whether the client has announced UTF-8 in addresses and headers.
-    pub(super) fn is_utf8(&self) -> bool {
+    pub(crate) fn is_utf8(&self) -> bool {
         mail_message::Received::is_utf8(&self.protocol)
     }
 }
 
 /// The state of one mail transaction.
 pub struct Transaction {
-    pub(super) context: Arc<DeliveryContext>,
-    pub(super) origin: Origin,
-    pub(super) id: DeliveryId,
+    pub(crate) context: Arc<DeliveryContext>,
+    pub(crate) origin: Origin,
+    pub(crate) id: DeliveryId,
     /// The id as traces, replies and the delivery log have it: 32 hexadecimal digits.
-    pub(super) id_text: String,
+    pub(crate) id_text: String,
     /// When the transaction started, in milliseconds since 1970.
     began_ms: u64,
-    pub(super) sender: ReversePath,
-    pub(super) dsn: MessageDsn,
-    pub(super) declared_bytes: Option<u64>,
-    pub(super) recipients: Vec<AcceptedRecipient>,
+    pub(crate) sender: ReversePath,
+    pub(crate) dsn: MessageDsn,
+    pub(crate) declared_bytes: Option<u64>,
+    pub(crate) recipients: Vec<AcceptedRecipient>,
     /// The group that queues the message for other sites. Set when the message data starts.
-    pub(super) outbound_group: Option<GroupId>,
+    pub(crate) outbound_group: Option<GroupId>,
     /// The checks of an unauthenticated client, which run while the message arrives.
-    pub(super) checks: Pending,
+    pub(crate) checks: Pending,
     /// The client's host name, if the screening checks have confirmed it.
-    pub(super) client_name: Option<mail_model::Domain>,
+    pub(crate) client_name: Option<mail_model::Domain>,
     /// Whether an unauthenticated sender may get DSNs: SPF or DKIM confirms its domain, and the message is not Junk.
-    pub(super) is_sender_confirmed: bool,
+    pub(crate) is_sender_confirmed: bool,
     /// Whether some accounts are members of an alias and over quota.
     has_full_members: bool,
     /// Whether the directory has reached the level at which it reports forwarding accounts. The level is read only when it
     /// decides whether mail for a full account may be queued.
     has_forwarding_level: bool,
     /// Whether the only recipient is an SRS address and the message is not a bounce, as in a sender verification.
-    pub(super) is_verification_only: bool,
+    pub(crate) is_verification_only: bool,
     /// Groups that did not report their accounts' quotas in time.
     unresponsive_groups: BTreeSet<GroupId>,
 }
 
 /// A recipient that was accepted.
-pub(super) struct AcceptedRecipient {
+pub(crate) struct AcceptedRecipient {
     /// The recipient address as the client gave it.
-    pub(super) path: ForwardPath,
+    pub(crate) path: ForwardPath,
     /// The DSNs that the client requests.
-    pub(super) dsn: RecipientDsn,
+    pub(crate) dsn: RecipientDsn,
     /// The destinations of this recipient. Never empty.
-    pub(super) destinations: Vec<Destination>,
+    pub(crate) destinations: Vec<Destination>,
     /// One verdict per destination once the message is screened. Empty before.
-    pub(super) verdicts: Vec<Verdict>,
+    pub(crate) verdicts: Vec<Verdict>,
 }
 
 /// The result of a transaction.
@@ -206,7 +217,7 @@ impl Transaction {
     }
 
     /// See [`mailstore::front::Outgoing::has_alias_members`].
-    pub(super) fn has_alias_members(&self) -> bool {
+    pub(crate) fn has_alias_members(&self) -> bool {
         self.has_forwarding_level
             && self
                 .recipients
@@ -215,7 +226,7 @@ impl Transaction {
     }
 
     /// All destinations of the message, once for each recipient that resolves to them.
-    pub(super) fn addressees(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Destination)> {
+    pub(crate) fn addressees(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Destination)> {
         let recipient = self.recipients.iter();
         recipient.flat_map(|recipient| {
             recipient
@@ -226,7 +237,7 @@ impl Transaction {
     }
 
     /// Like [`Self::addressees`], with the screening verdict of each addressee, if any.
-    pub(super) fn screened(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Destination, Option<&Verdict>)> {
+    pub(crate) fn screened(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Destination, Option<&Verdict>)> {
         self.recipients.iter().flat_map(|recipient| {
             let destinations = recipient.destinations.iter().enumerate();
             destinations.map(move |(index, destination)| (recipient, destination, recipient.verdicts.get(index)))
@@ -234,7 +245,7 @@ impl Transaction {
     }
 
     /// The addressees that are local accounts.
-    pub(super) fn accounts(&self) -> impl Iterator<Item = (&AcceptedRecipient, &cluster_directory::Recipient)> {
+    pub(crate) fn accounts(&self) -> impl Iterator<Item = (&AcceptedRecipient, &cluster_directory::Recipient)> {
         self.addressees()
             .filter_map(|(recipient, destination)| Some((recipient, destination.account()?)))
     }

@@ -5,7 +5,7 @@ use mail_model::{Address, InternalDate};
 use net::peer::Peer;
 use screening::Verdict;
 
-use super::Transaction;
+use crate::Transaction;
 
 impl Transaction {
     /// The Received field, which all recipients have in common.

@@ -15,15 +15,15 @@ use mailstore::record::RequestedDsn;
 use mailstore::{DeliveryId, DeliveryKey};
 use tokio::time::{Instant, timeout_at};
 
-use super::limits::ORCPT_BYTES_MAX;
-use super::outcome::{Outcome, StoredIn};
+use super::AcceptedRecipient;
 use super::record::sender_text;
 use super::resolve::{Destination, RemoteReason};
-use super::transaction::AcceptedRecipient;
-use super::{Answer, Notifier, NotifyError, Transaction};
+use crate::limits::ORCPT_BYTES_MAX;
+use crate::outcome::{Outcome, StoredIn};
+use crate::{Answer, Notifier, NotifyError, Transaction};
 
 /// The status of every success.
-pub(super) const SUCCESS: StatusCode = StatusCode(2, 0, 0);
+pub(crate) const SUCCESS: StatusCode = StatusCode(2, 0, 0);
 
 impl AcceptedRecipient {
     /// Whether it expands to anything other than itself or one account.

@@ -1,0 +1,32 @@
+//! The worker that decides whether this node offers SCRAM.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use cluster_directory::Directory;
+use node_base::worker::Worker;
+use tokio::time::sleep;
+
+use crate::Authenticator;
+use crate::limits::{SCRAM_CHECK_INTERVAL, SCRAM_STARTUP_CHECK_INTERVAL};
+
+/// Checks periodically whether every active account has SCRAM keys.
+pub struct ScramWatch(pub Arc<Authenticator>, pub Directory);
+
+#[async_trait]
+impl Worker for ScramWatch {
+    const NAME: &'static str = "scram";
+
+    async fn work(&self) {
+        let (offer, directory, mut lacking) = (&self.0.scram, &self.1, None);
+        while offer.refresh(directory, &mut lacking).await != Ok(true) {
+            sleep(SCRAM_STARTUP_CHECK_INTERVAL).await;
+        }
+        loop {
+            sleep(SCRAM_CHECK_INTERVAL).await;
+            if let Err(error) = offer.refresh(directory, &mut lacking).await {
+                tracing::debug!(%error, "failed to check whether SCRAM can be offered, will retry");
+            }
+        }
+    }
+}
