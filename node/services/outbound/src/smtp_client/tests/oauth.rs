@@ -123,7 +123,7 @@ async fn an_expired_token_is_refreshed_with_the_newest_refresh_token() {
         "{result}"
     );
     assert!(
-        result.ends_with("it answers 400 Bad Request: invalid_grant"),
+        result.ends_with("the endpoint responded with 400 Bad Request: invalid_grant"),
         "{result}"
     );
     let form = |token| format!("grant_type=refresh_token&client_id=app&refresh_token={token}");
@@ -135,5 +135,8 @@ async fn an_error_that_is_no_standard_code_is_not_quoted() {
     let answers = [r#"{"error": "unknown token r1"}"#];
     let provider = Provider::new("refresh_token_file = 'refresh'", &answers).await;
     let result = provider.send_with("a").await;
-    assert!(result.ends_with("it answers 400 Bad Request"), "{result}");
+    assert!(
+        result.ends_with("the endpoint responded with 400 Bad Request"),
+        "{result}"
+    );
 }
