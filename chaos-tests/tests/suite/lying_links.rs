@@ -317,7 +317,7 @@ impl Rig {
         let lines = BufReader::new(judge.stdout.take().expect("a pipe")).lines();
         let mut lines = lines.map(|line| line.expect("text"));
         if is_in_flight {
-            assert!(lines.any(|line| line == "link down: Look"), "{kind:?}");
+            assert!(lines.any(|line| line == "link down: Examine"), "{kind:?}");
             self.damage(kind, bits, seed);
             self.mount.heal();
         }
@@ -406,7 +406,7 @@ fn verdicts_name_the_fault() {
             let mut output_lines = BufReader::new(judge.stdout.take().expect("a pipe"))
                 .lines()
                 .map(|line| line.expect("text"));
-            let expected = format!("{verdict}: Look");
+            let expected = format!("{verdict}: Examine");
             assert!(output_lines.any(|line| line == expected), "seed {seed}, {fault:?}");
             rig.mount.heal();
             let last = output_lines.last().unwrap_or_default();

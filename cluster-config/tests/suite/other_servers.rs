@@ -184,7 +184,10 @@ fn each_invalid_outbound_key_is_reported() {
             smarthost_file("domains = ['a.example']"),
             "outbound: outbound mail has no route",
         ),
-        (outbound_file(SENDER, ""), "node n1: sender: no mail leaves"),
+        (
+            outbound_file(SENDER, ""),
+            "node n1: sender: outbound mail is not configured",
+        ),
         (
             outbound_table_file("relay_from = ['0.0.0.0/1', '128.0.0.0/1']"),
             "match everyone",

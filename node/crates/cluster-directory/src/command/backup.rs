@@ -109,11 +109,9 @@ impl SetBackupDestination {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let mut backup = load_settings(txn, applied)?;
         if self.destination.address.len() + self.destination.wrapped_secrets.len() > BACKUP_DESTINATION_BYTES_MAX {
-            return Err(Rejection::too_many(
-                "octets of a backup destination with its credential",
-                BACKUP_DESTINATION_BYTES_MAX,
-            )
-            .into());
+            return Err(
+                Rejection::too_many("octets of a place with its credential", BACKUP_DESTINATION_BYTES_MAX).into(),
+            );
         }
         if backup.destination != self.previous {
             return Err(Rejection::BackupChanged.into());

@@ -167,7 +167,7 @@ impl BootstrapCluster {
         let names = self.nodes.iter().map(|node| &node.name);
         for name in names.chain(self.shelves.iter().map(|shelf| &shelf.name)) {
             if name.is_empty() || name.len() > NAME_BYTES_MAX {
-                return Err(format!("the name {name:?} must have 1 to {NAME_BYTES_MAX} octets"));
+                return Err(format!("the name {name:?} has not 1 to {NAME_BYTES_MAX} octets"));
             }
         }
         if let Some(shelf) = self.shelves.iter().find(|shelf| !nodes.contains(&shelf.node)) {

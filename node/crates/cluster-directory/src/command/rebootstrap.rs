@@ -97,7 +97,7 @@ impl RebootstrapCluster {
             .iter()
             .any(|replica| replica.id < former.next_replica)
         {
-            return Err("a replica has an id that the former cluster has allocated".to_owned());
+            return Err("a replica has an id that the former cluster has given".to_owned());
         }
         if BTreeSet::from_iter(bootstrap.groups.iter().copied()) != *open_groups {
             return Err("its groups are not those of the former cluster".to_owned());

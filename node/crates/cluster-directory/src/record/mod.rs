@@ -70,7 +70,7 @@ pub(super) fn encode<T: Encode<()>>(value: &T) -> Vec<u8> {
 pub(super) fn decode<T: for<'b> Decode<'b, ()>>(bytes: &[u8]) -> Result<T, String> {
     match bytes.split_first() {
         Some((&VERSION, body)) => minicbor::decode(body).map_err(|error| error.to_string()),
-        Some((version, _)) => Err(format!("version {version}, this release supports {VERSION}")),
+        Some((version, _)) => Err(format!("version {version}, this program knows {VERSION}")),
         None => Err("no bytes".to_owned()),
     }
 }
