@@ -58,8 +58,8 @@ fuzz_target!(|input: &[u8]| {
             },
             Step::Done(outcomes) => {
                 assert_eq!(outcomes.len(), recipients.len());
-                assert!(is_complete || !outcomes.iter().any(|one| matches!(one, Outcome::Taken(_))));
-                assert!(outcomes.iter().any(|one| *one != Outcome::Left));
+                assert!(is_complete || !outcomes.iter().any(|one| matches!(one, Outcome::Accepted(_))));
+                assert!(outcomes.iter().any(|one| *one != Outcome::TooManyRecipients));
             }
             Step::Ready | Step::Failed(_) => break,
         }
